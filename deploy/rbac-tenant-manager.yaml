@@ -23,6 +23,16 @@ rules:
     resources: [secrets]
     resourceNames: [primary-kubeconfig, dr-kubeconfig, kafka-controller, kafka-reader]
     verbs: [get, patch, delete]
+  # The preflight reads LINSTOR's nodes. If spec.linstor of the ProtectionZone specifies a different service name or port,
+  # add it here.
+  - apiGroups: [""]
+    resources: [services/proxy]
+    resourceNames: ["linstor-controller:3370"]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [linstor-credentials]
+    verbs: [get]
   # Limited to these names, to detect changes.
   - apiGroups: [""]
     resources: [secrets]

@@ -20,6 +20,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.linstor.LinstorSecret;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,6 +2,8 @@ package io.siterecovery.failover.testfailovers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.platform.ServiceAnswer;
+import io.siterecovery.platform.linstor.LinstorRefusal;
+import io.siterecovery.platform.linstor.LinstorSecret;
 import io.vertx.core.Future;
 import java.util.List;
 

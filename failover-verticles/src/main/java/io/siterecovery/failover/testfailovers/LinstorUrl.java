@@ -9,6 +9,8 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.ServiceClient.Endpoint;
+import io.siterecovery.platform.linstor.LinstorRefusal;
+import io.siterecovery.platform.linstor.LinstorSecret;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

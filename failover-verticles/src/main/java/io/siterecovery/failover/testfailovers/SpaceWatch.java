@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.linstor.LinstorRefusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

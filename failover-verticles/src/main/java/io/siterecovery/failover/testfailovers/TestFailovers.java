@@ -31,6 +31,7 @@ import io.siterecovery.model.TestIsolation;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
+import io.siterecovery.platform.linstor.LinstorRefusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package io.siterecovery.failover.testfailovers;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
+import io.siterecovery.platform.linstor.LinstorRefusal;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

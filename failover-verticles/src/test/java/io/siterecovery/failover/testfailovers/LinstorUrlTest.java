@@ -12,6 +12,8 @@ import io.siterecovery.platform.Kubeconfig.Credential;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceClient;
+import io.siterecovery.platform.linstor.LinstorRefusal;
+import io.siterecovery.platform.linstor.LinstorSecret;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

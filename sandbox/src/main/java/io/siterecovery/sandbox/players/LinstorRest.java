@@ -173,7 +173,9 @@ public final class LinstorRest implements ProxiedService {
         for (String node : drbd.nodes()) {
             nodes.addObject()
                     .put("name", node)
-                    .put("connection_status", drbd.isPowered(node) ? "ONLINE" : "OFFLINE");
+                    .put("connection_status", drbd.isPowered(node) ? "ONLINE" : "OFFLINE")
+                    .putObject("props")
+                    .put("Aux/site", drbd.siteOf(node).orElseThrow());
         }
         return nodes;
     }

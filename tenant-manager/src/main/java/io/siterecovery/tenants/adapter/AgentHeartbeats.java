@@ -41,9 +41,13 @@ public record AgentHeartbeats(EventReader reader) {
     private static void update(ReceivedEvent event, Map<String, Agent> agents) {
         if (event.data() instanceof AgentBeat heartbeat) {
             String drbd =
-                    AgentBeat.FAILING.equals(heartbeat.stream())
-                            ? Agent.UNREADABLE
-                            : heartbeat.versions().getOrDefault("drbd-kernel", "unknown");
+                    switch (heartbeat.stream()) {
+                        case AgentBeat.FAILING -> Agent.UNREADABLE;
+                        case AgentBeat.NO_KERNEL_MODULE -> Agent.NOT_LOADED;
+                        case AgentBeat.OLD_KERNEL_MODULE -> Agent.OLD;
+                        case null, default ->
+                                heartbeat.versions().getOrDefault("drbd-kernel", "unknown");
+                    };
             agents.put(
                     event.key(),
                     new Agent(

@@ -145,7 +145,7 @@ public record Inspection(
         }
     }
 
-    private KubernetesCluster connect(String name, Kubeconfig kubeconfig, AddressRules addresses) {
+    KubernetesCluster connect(String name, Kubeconfig kubeconfig, AddressRules addresses) {
         return onWorkerThread(
                 () -> KubernetesCluster.of(vertx, name, kubeconfig, deadline, null, addresses));
     }

@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.core;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.drbd.ActionSupport;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,12 +92,27 @@ public sealed interface InspectionResult {
         public static final Linstor UNKNOWN =
                 new Linstor(
                         List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
+
+        /**
+         * @param registered the nodes in LINSTOR's API
+         */
+        public Linstor with(List<JsonNode> registered) {
+            return new Linstor(
+                    controllers,
+                    affinityControllers,
+                    inPodNetwork,
+                    lockedOut,
+                    classes,
+                    nodes.stream().map(node -> node.with(registered)).toList(),
+                    satellitesUnreadable);
+        }
     }
 
     /**
      * The agent of one node.
      *
-     * @param drbd the version of DRBD there, or {@link #UNREADABLE}
+     * @param drbd the version of DRBD there, {@link #UNREADABLE}, {@link #NOT_LOADED} or {@link
+     *     #OLD}
      * @param actions absent for an agent that is too old to run DRBD actions
      */
     record Agent(
@@ -112,5 +128,10 @@ public sealed interface InspectionResult {
 
         /** The agent runs, but cannot read DRBD's state. */
         public static final String UNREADABLE = "unreadable";
+
+        public static final String NOT_LOADED = "not loaded";
+
+        /** The DRBD that Linux ships. */
+        public static final String OLD = "8.4";
     }
 }

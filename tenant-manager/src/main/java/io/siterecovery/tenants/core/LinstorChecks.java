@@ -129,7 +129,7 @@ public final class LinstorChecks {
 
     private static List<String> nodesIn(Linstor site, Connection state) {
         return site.nodes().stream()
-                .filter(node -> node.satellite().filter(s -> s.connection() == state).isPresent())
+                .filter(node -> node.connection().equals(Optional.of(state)))
                 .map(LinstorNode::name)
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.siterecovery.tenants.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.tenants.core.LinstorSatellite.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,14 +9,21 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A Kubernetes node that is also a LINSTOR node. The tenant-manager cannot ask the LINSTOR
- * controller, so the node's properties are derived from what Kubernetes shows of them.
+ * A Kubernetes node that is also a LINSTOR node. Its properties come from LINSTOR's API, or else
+ * are derived from what Kubernetes shows of them.
  *
  * @param labels LINSTOR's CSI driver publishes the properties in its namespace as node labels
  * @param satellite empty without Piraeus, or without permission to list its satellites
+ * @param registration empty if LINSTOR's API was not read, or does not list the node
  */
 public record LinstorNode(
-        String name, Map<String, String> labels, Optional<LinstorSatellite> satellite) {
+        String name,
+        Map<String, String> labels,
+        Optional<LinstorSatellite> satellite,
+        Optional<Registration> registration) {
+
+    /** The node as LINSTOR's API lists it. */
+    public record Registration(Map<String, String> properties, boolean online) {}
 
     static final String AUX = "Aux/";
 
@@ -49,10 +57,42 @@ public record LinstorNode(
     }
 
     private static LinstorNode of(JsonNode node, Optional<JsonNode> satellite) {
-        Map<String, String> labels = new HashMap<>();
-        node.at("/metadata/labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
         return new LinstorNode(
-                nameOf(node), labels, satellite.map(one -> LinstorSatellite.of(one, node)));
+                nameOf(node),
+                texts(node.at("/metadata/labels")),
+                satellite.map(one -> LinstorSatellite.of(one, node)),
+                Optional.empty());
+    }
+
+    /** LINSTOR ignores the case of node names. */
+    LinstorNode with(List<JsonNode> registered) {
+        return new LinstorNode(
+                name,
+                labels,
+                satellite,
+                registered.stream()
+                        .filter(node -> node.path("name").asText().equalsIgnoreCase(name))
+                        .findFirst()
+                        .map(LinstorNode::registration));
+    }
+
+    private static Registration registration(JsonNode node) {
+        return new Registration(
+                texts(node.path("props")),
+                node.path("connection_status").asText().equals("ONLINE"));
+    }
+
+    private static Map<String, String> texts(JsonNode object) {
+        Map<String, String> texts = new HashMap<>();
+        object.forEachEntry((key, value) -> texts.put(key, value.asText()));
+        return texts;
+    }
+
+    /** Piraeus comes first, because it also knows whether the site can reach the controller. */
+    Optional<Connection> connection() {
+        return satellite
+                .map(LinstorSatellite::connection)
+                .or(() -> registration.map(r -> r.online ? Connection.ONLINE : Connection.OFFLINE));
     }
 
     private static String nameOf(JsonNode object) {
@@ -63,10 +103,17 @@ public record LinstorNode(
      * @param key as written in a storage class
      */
     Property property(String key) {
-        if (satellite.isEmpty()) {
-            return key.startsWith(AUX) ? new Property.Unknown() : label(key);
+        // Without Piraeus, only the CSI driver knows which prefix it gives such a key.
+        if (satellite.isEmpty() && !key.startsWith(AUX)) {
+            return in(labels, key);
         }
         String property = key.startsWith(AUX) ? key : TOPOLOGY + key;
+        if (registration.isPresent()) {
+            return in(registration.get().properties(), property);
+        }
+        if (satellite.isEmpty()) {
+            return new Property.Unknown();
+        }
         String value = satellite.get().properties().get(property);
         if (value != null) {
             return new Property.Present(value);
@@ -81,8 +128,8 @@ public record LinstorNode(
                 : new Property.Undeclared();
     }
 
-    private Property label(String key) {
-        String value = labels.get(key);
+    private static Property in(Map<String, String> values, String key) {
+        String value = values.get(key);
         return value == null ? new Property.Absent() : new Property.Present(value);
     }
 }

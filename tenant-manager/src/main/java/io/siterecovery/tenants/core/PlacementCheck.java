@@ -72,7 +72,7 @@ final class PlacementCheck {
             return finding(
                     Outcome.UNKNOWN,
                     subject
-                            + ", whose values are not visible in Kubernetes: check with linstor node list-properties that each site has its own value");
+                            + ", whose values could not be read from LINSTOR's API: correct spec.linstor in the ProtectionZone, or check with linstor node list-properties that each site has its own value");
         }
         List<LinstorNode> without = nodes.stream().filter(node -> !has(node, key)).toList();
         if (without.size() == nodes.size()) {

@@ -1,7 +1,6 @@
 package io.siterecovery.tenants.core;
 
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.InspectionResult.Rejected;
 import io.siterecovery.tenants.core.InspectionResult.Unreachable;
@@ -25,7 +24,6 @@ public final class Preflight {
     private static final int MINOR_VERSION_WITH_POLICIES = 30;
     static final String FENCE_POLICIES = "validatingadmissionpolicies.admissionregistration.k8s.io";
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
-    private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_SHOWN = 5;
     private static final Pattern VERSION = Pattern.compile("v?(\\d{1,4})\\.(\\d{1,4}).*");
     private static final String DRBD_OPERATOR = "drbd-operator";
@@ -189,7 +187,7 @@ public final class Preflight {
             findings.add(LinstorChecks.components(seen.linstor()));
         }
         findings.add(definitions(seen.resources()));
-        findings.add(agents(seen.agents(), now));
+        findings.add(AgentCheck.of(seen.agents(), now));
         findings.add(clock(seen));
         return List.copyOf(findings);
     }
@@ -302,48 +300,6 @@ public final class Preflight {
                         "missing CRDs: "
                                 + String.join(", ", missing)
                                 + "; apply the Site Recovery CRDs");
-    }
-
-    private static Finding agents(List<Agent> agents, Instant now) {
-        List<String> fresh =
-                agents.stream()
-                        .filter(agent -> agent.lastBeat().plus(AGENT_TIMEOUT).isAfter(now))
-                        .map(Agent::node)
-                        .sorted()
-                        .toList();
-        if (fresh.isEmpty()) {
-            return failed(
-                    Check.AGENTS,
-                    agents.isEmpty()
-                            ? "no node agent has sent a heartbeat; install drbd-agent on the nodes"
-                            : "no node agent has sent a heartbeat in the last "
-                                    + AGENT_TIMEOUT.toSeconds()
-                                    + " s");
-        }
-        String blind =
-                agents.stream()
-                        .filter(agent -> agent.drbd().equals(Agent.UNREADABLE))
-                        .map(Agent::node)
-                        .filter(fresh::contains)
-                        .limit(MAX_SHOWN)
-                        .collect(Collectors.joining(", "));
-        if (!blind.isEmpty()) {
-            return new Finding(
-                    Check.AGENTS,
-                    Outcome.WARNING,
-                    "the DRBD state cannot be read on "
-                            + blind
-                            + ", so VMs cannot fail over from or to those nodes; check the node agent's log");
-        }
-        Set<String> versions =
-                agents.stream().map(Agent::drbd).collect(Collectors.toCollection(TreeSet::new));
-        String shown = fresh.size() + " reporting; DRBD " + String.join(", ", versions);
-        return fresh.size() < agents.size() || versions.size() > 1
-                ? new Finding(
-                        Check.AGENTS,
-                        Outcome.WARNING,
-                        shown + "; not reporting: " + (agents.size() - fresh.size()))
-                : ok(Check.AGENTS, shown);
     }
 
     private static Finding clock(Reachable seen) {

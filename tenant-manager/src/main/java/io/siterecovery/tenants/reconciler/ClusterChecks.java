@@ -10,6 +10,7 @@ import io.siterecovery.platform.AddressRules.Cidr;
 import io.siterecovery.tenants.adapter.AgentHeartbeats;
 import io.siterecovery.tenants.adapter.CredentialReader;
 import io.siterecovery.tenants.adapter.Inspection;
+import io.siterecovery.tenants.adapter.LinstorController;
 import io.siterecovery.tenants.adapter.LinstorInspection;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.AgentActionCheck;
@@ -30,6 +31,7 @@ import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.core.ZoneProgress;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +92,9 @@ public record ClusterChecks(
         }
         if (storageModel(zone).equals(LINSTOR)) {
             Map<Role, Linstor> linstor = new EnumMap<>(Role.class);
-            reachable.forEach((role, cluster) -> linstor.put(role, cluster.linstor()));
+            List<JsonNode> registered = registered(deployment, zone, terms, reachable.values());
+            reachable.forEach(
+                    (role, cluster) -> linstor.put(role, cluster.linstor().with(registered)));
             addLinstorChecks(findings, linstor, zone);
         } else if (reachable.size() == 2) {
             List<List<Agent>> sites = reachable.values().stream().map(Reachable::agents).toList();
@@ -119,6 +123,7 @@ public record ClusterChecks(
                                     && !survivor.uid().equals(candidate.uid())
                             ? survivor.linstor()
                             : Linstor.UNKNOWN;
+            // LINSTOR's API is not read, because it may still list the lost nodes of these names.
             // The checks of the quorum cluster only warn, so they cannot refuse a replacement.
             findings.addAll(
                     LinstorChecks.evaluate(candidate.linstor(), other, OnQuorum.NOTHING, false));
@@ -132,6 +137,16 @@ public record ClusterChecks(
         return kubeconfig(deployment, role)
                 .map(text -> of(site, text, terms))
                 .orElse(new Rejected("the Secret " + role.kubeconfigSecret() + " is missing"));
+    }
+
+    /** The nodes in LINSTOR's API; not read unless a site has LINSTOR nodes. */
+    private List<JsonNode> registered(
+            String deployment, JsonNode zone, TenantPolicy terms, Collection<Reachable> sites) {
+        if (sites.stream().allMatch(site -> site.linstor().nodes().isEmpty())) {
+            return List.of();
+        }
+        return new LinstorController(quorum, inspection, rules(terms))
+                .nodes(deployment, zone.at("/spec/linstor"), role -> kubeconfig(deployment, role));
     }
 
     private void addLinstorChecks(

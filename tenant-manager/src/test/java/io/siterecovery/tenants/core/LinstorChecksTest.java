@@ -147,6 +147,29 @@ class LinstorChecksTest {
     }
 
     @Test
+    void without_piraeus_the_api_shows_properties_and_connections() {
+        primary.storageClass(SPREAD).satellites.clear();
+        assertThat(finding(Check.PLACEMENT, Outcome.UNKNOWN)).contains("spec.linstor");
+
+        primary.registered("A1", "{Aux/site: primary}", "ONLINE");
+        primary.registered("a2", "{Aux/site: primary}", "OFFLINE");
+        finding(Check.PLACEMENT, Outcome.OK);
+        assertThat(finding(Check.SATELLITES, Outcome.WARNING)).contains("satellites on a2,");
+    }
+
+    @Test
+    void the_api_overrules_what_piraeus_declares() {
+        primary.registered("a1", "{Aux/room: a}", "ONLINE");
+        primary.registered("a2", "{Aux/room: a}", "ONLINE");
+        primary.storageClass("replicasOnDifferent: Aux/room");
+        finding(Check.PLACEMENT, Outcome.OK);
+
+        primary.classes.clear();
+        primary.storageClass(SPREAD);
+        assertThat(finding(Check.PLACEMENT, Outcome.FAILED)).contains("which no node has");
+    }
+
+    @Test
     void one_value_at_both_sites_is_a_warning() {
         primary.storageClass(SPREAD);
         dr.node("b3", "primary");
@@ -293,6 +316,14 @@ class LinstorChecksTest {
         final List<ObjectNode> satellites = new ArrayList<>();
         final List<JsonNode> classes = new ArrayList<>();
         final List<String> affinityControllers = new ArrayList<>();
+        final List<JsonNode> registered = new ArrayList<>();
+
+        void registered(String name, String props, String status) {
+            registered.add(
+                    yaml(
+                            "{name: %s, props: %s, connection_status: %s}"
+                                    .formatted(name, props, status)));
+        }
 
         Site node(String name, String site) {
             nodes.add(
@@ -328,13 +359,17 @@ class LinstorChecksTest {
 
         Linstor seen() {
             return new Linstor(
-                    List.of(),
-                    affinityControllers,
-                    List.of(),
-                    List.of(),
-                    classes.stream().map(LinstorClass::of).flatMap(Optional::stream).toList(),
-                    LinstorNode.of(List.copyOf(nodes), List.copyOf(satellites)),
-                    false);
+                            List.of(),
+                            affinityControllers,
+                            List.of(),
+                            List.of(),
+                            classes.stream()
+                                    .map(LinstorClass::of)
+                                    .flatMap(Optional::stream)
+                                    .toList(),
+                            LinstorNode.of(List.copyOf(nodes), List.copyOf(satellites)),
+                            false)
+                    .with(registered);
         }
     }
 }

@@ -272,6 +272,29 @@ class PreflightTest {
                 .contains("on n2,", "check the node agent's log");
     }
 
+    @Test
+    void a_site_needs_one_node_with_drbd_9() {
+        Agent missing = new Agent("n2", NOW, Agent.NOT_LOADED);
+        Agent old = new Agent("n3", NOW, Agent.OLD);
+        assertThat(agents(missing, old))
+                .isEqualTo(
+                        new Finding(
+                                Check.AGENTS,
+                                Outcome.WARNING,
+                                "no node of this site can hold a replica; no DRBD kernel module on n2; DRBD 8.4 instead of DRBD 9 on n3: load DRBD 9 on the storage nodes"));
+        assertThat(agents(AGENTS.getFirst(), missing))
+                .isEqualTo(
+                        new Finding(
+                                Check.AGENTS,
+                                Outcome.OK,
+                                "2 reporting; DRBD 9.2.18; no DRBD kernel module on n2"));
+        assertThat(agents(AGENTS.getFirst(), old).outcome()).isEqualTo(Outcome.WARNING);
+    }
+
+    private static Finding agents(Agent... agents) {
+        return finding(judge(denied(List.of()).with(List.of(agents))), Check.AGENTS);
+    }
+
     private static Outcome version(String version) {
         Reachable answered =
                 new Reachable(

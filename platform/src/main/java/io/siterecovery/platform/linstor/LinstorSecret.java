@@ -1,4 +1,4 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.platform.linstor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.SecretText;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * is for, because users who may edit the zone but not read Secrets could otherwise have the token
  * sent to a server of their own.
  */
-final class LinstorSecret {
+public final class LinstorSecret {
 
-    static final String NAME = "linstor-credentials";
+    public static final String NAME = "linstor-credentials";
 
     private static final int MAX_PORT = 65_535;
 
@@ -28,7 +28,7 @@ final class LinstorSecret {
      * @param secret a missing node if there is none
      * @throws LinstorRefusal naming the key that is wrong, never its value
      */
-    static Endpoint endpoint(String url, JsonNode secret) {
+    public static Endpoint endpoint(String url, JsonNode secret) {
         URI address = address(url);
         if (secret.isMissingNode()) {
             return new Endpoint(address, "", null);

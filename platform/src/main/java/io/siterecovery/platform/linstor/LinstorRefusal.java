@@ -1,13 +1,13 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.platform.linstor;
 
 /**
  * LINSTOR refused a request, or it cannot be called as configured. The message is shown to users.
  */
-final class LinstorRefusal extends RuntimeException {
+public final class LinstorRefusal extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    LinstorRefusal(String message) {
+    public LinstorRefusal(String message) {
         super(message);
     }
 }
