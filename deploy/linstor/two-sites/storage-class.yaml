@@ -13,5 +13,6 @@ parameters:
   linstor.csi.linbit.com/replicasOnDifferent: Aux/site
   # Lets a VM start on any node of either site.
   linstor.csi.linbit.com/allowRemoteVolumeAccess: "true"
-  # Otherwise LINSTOR turns quorum on whenever a VM runs on a node without a replica.
+  # Otherwise LINSTOR turns quorum on whenever a VM runs on a node without a replica. Needs LINSTOR 1.31.1 or later.
+  # Piraeus' HA controller ignores disks without quorum, so it does not restart the VMs of a lost node.
   property.linstor.csi.linbit.com/DrbdOptions/Resource/quorum: "off"
