@@ -140,6 +140,13 @@ spec:
                 format: int32
                 minimum: 0
                 maximum: 1
+              nodes:
+                description: "Nodes that can run the VM, best first. The operator places a new replica on one of them, or on any node if this is not set."
+                type: array
+                items:
+                  type: string
+                  maxLength: 253
+                maxItems: 250
             required:
             - sizeBytes
             - role

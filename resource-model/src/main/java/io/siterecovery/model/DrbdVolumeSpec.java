@@ -2,6 +2,7 @@ package io.siterecovery.model;
 
 import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Schema;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The desired state of one DRBD Operator disk on one cluster. Site Recovery writes it. */
@@ -47,10 +48,46 @@ public record DrbdVolumeSpec(
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String backingPVC,
         @Schema(value = "DRBD node ID of this replica. It never changes.", min = 0, max = 1)
-                @Nullable Integer nodeId) {
+                @Nullable Integer nodeId,
+        @Schema(
+                        value =
+                                "Nodes that can run the VM, best first. The operator places a new "
+                                        + "replica on one of them, or on any node if this is not set.",
+                        maxLength = Names.SUBDOMAIN_LENGTH,
+                        maxItems = DrbdVolumeSpec.MAX_NODES)
+                @Nullable List<String> nodes) {
+
+    /** The most entries in {@link #nodes}. */
+    public static final int MAX_NODES = 250;
 
     /** The key of the shared secret in the Secret that {@link Peer#secretName} names. */
     public static final String SECRET_KEY = "sharedSecret";
+
+    /** A spec without the field that format 10 added. */
+    public DrbdVolumeSpec(
+            @Nullable String sourcePVC,
+            long sizeBytes,
+            @Nullable String volumeMode,
+            @Nullable String storageClassName,
+            @Nullable String protocol,
+            String role,
+            @Nullable Peer peer,
+            @Nullable Boolean cutover,
+            @Nullable String backingPVC,
+            @Nullable Integer nodeId) {
+        this(
+                sourcePVC,
+                sizeBytes,
+                volumeMode,
+                storageClassName,
+                protocol,
+                role,
+                peer,
+                cutover,
+                backingPVC,
+                nodeId,
+                null);
+    }
 
     /** A spec without the fields that format 9 added. */
     public DrbdVolumeSpec(
@@ -99,6 +136,22 @@ public record DrbdVolumeSpec(
         public Peer(String cluster, String endpoint) {
             this(cluster, endpoint, null, null);
         }
+    }
+
+    /** The same spec for a replica on one of these nodes; none stands for any. */
+    public DrbdVolumeSpec on(List<String> accepted) {
+        return new DrbdVolumeSpec(
+                sourcePVC,
+                sizeBytes,
+                volumeMode,
+                storageClassName,
+                protocol,
+                role,
+                peer,
+                cutover,
+                backingPVC,
+                nodeId,
+                accepted.isEmpty() ? null : accepted.stream().limit(MAX_NODES).toList());
     }
 
     /** Whether the operator should open the frontend PVC. */

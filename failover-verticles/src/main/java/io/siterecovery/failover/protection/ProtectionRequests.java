@@ -63,6 +63,7 @@ public final class ProtectionRequests implements Capability {
     private final EligibilityFacts subjects;
     private final ProtectionObserver observer;
     private final VolumeWrites volumes;
+    private final ReplicaNodes nodes;
     private final VolumeMirror mirror;
     private final SyncRateEstimator pace = new SyncRateEstimator();
     private final RestartLock restarts = new RestartLock();
@@ -83,6 +84,7 @@ public final class ProtectionRequests implements Capability {
         this.subjects = new EligibilityFacts(ports, view);
         this.observer = new ProtectionObserver(ports, view, services.views());
         this.volumes = new VolumeWrites(ports, view, observer);
+        this.nodes = new ReplicaNodes(ports, view, services.views(), observer);
         this.mirror = new VolumeMirror(ports, view, observer);
         this.events = new Events(ports);
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
@@ -353,7 +355,9 @@ public final class ProtectionRequests implements Capability {
             Request request, Eligibility.Result answer, ProtectionObservation observed) {
         Optional<String> refusal =
                 answer.faults().isEmpty()
-                        ? volumes.create(request, answer.volumes())
+                        ? nodes.choose(
+                                request,
+                                choice -> volumes.create(request, answer.volumes(), choice))
                         : Optional.of(String.join("; ", answer.faults()));
         return written(request, refusal, observed);
     }

@@ -47,15 +47,22 @@ final class VolumeWrites {
      *
      * @return why one cannot be created
      */
-    Optional<String> create(Request request, Map<String, Planned> planned) {
+    Optional<String> create(
+            Request request, Map<String, Planned> planned, ReplicaNodes.Choice nodes) {
         for (Disk disk : ProtectionObserver.disks(request)) {
             Planned plan = planned.get(disk.claim());
             if (plan == null) {
                 return Optional.of("PVC " + disk.claim() + " is no longer a disk of the VM");
             }
             Optional<String> refusal =
-                    create(observer.here(request), request, disk, plan.here())
-                            .or(() -> create(observer.there(request), request, disk, plan.there()));
+                    create(observer.here(request), request, disk, plan.here().on(nodes.here()))
+                            .or(
+                                    () ->
+                                            create(
+                                                    observer.there(request),
+                                                    request,
+                                                    disk,
+                                                    plan.there().on(nodes.there())));
             if (refusal.isPresent()) {
                 return refusal;
             }

@@ -169,6 +169,12 @@ public final class GroupViews {
         return members.demand(site, vm, definition);
     }
 
+    /** Why no node of a site could run a VM, even if all were empty. */
+    public Optional<String> lacking(
+            ClusterId site, ObjectName vm, VirtualMachineDefinition definition) {
+        return members.lacking(site, vm, definition);
+    }
+
     /** The group of a VM. */
     public Optional<GroupId> memberOf(String namespace, String vm) {
         return rosters.memberOf(namespace, vm);

@@ -2,6 +2,7 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
+import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the state of one group member on one cluster. */
@@ -149,7 +151,37 @@ final class MemberViews {
                 definition,
                 sizeByType(namespace, name),
                 networkDevices(cluster, definition),
-                passedTaints);
+                passedTaints,
+                replicaNodes(cluster, namespace, name));
+    }
+
+    /** What each node of a site lacks for a VM on its own; empty if one can run it. */
+    Optional<String> lacking(
+            ClusterId cluster, ObjectName vm, VirtualMachineDefinition definition) {
+        return fit(cluster, definition, vm.namespace(), vm.name())
+                .lackingOn(view.list(cluster.name(), ResourceKind.NODE, ""));
+    }
+
+    /** The frontend PVCs have the same names at both sites, so either site's VM will do. */
+    private Set<String> replicaNodes(ClusterId cluster, String namespace, String name) {
+        Map<String, ClusterFact> volumes =
+                view.list(cluster.name(), ResourceKind.DRBD_VOLUME, namespace);
+        if (volumes.isEmpty()) {
+            return Set.of();
+        }
+        List<String> claims =
+                Stream.concat(Stream.of(cluster), sites.stream())
+                        .flatMap(site -> definition(site, namespace, name).stream())
+                        .findFirst()
+                        .map(VirtualMachineFact::claims)
+                        .orElse(List.of());
+        return volumes.values().stream()
+                .filter(CustomResourceFact.class::isInstance)
+                .map(fact -> ((CustomResourceFact) fact).status())
+                .filter(status -> claims.contains(status.path("frontendPVC").asText()))
+                .map(status -> status.path("nodeName").asText(""))
+                .filter(node -> !node.isEmpty())
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -29,17 +30,29 @@ final class NodeFit {
     private final HostNeeds needs;
     private final Map<String, Long> amounts;
     private final Set<String> passed;
+    private final Set<String> replicas;
 
-    /**
-     * @param bySize the size by the VM's instance type, as its node reported it
-     * @param networks names of the devices that its networks need, one each
-     * @param passed keys of taints that a failover removes or that the VM will tolerate
-     */
     NodeFit(
             VirtualMachineDefinition vm,
             Map<String, Long> bySize,
             List<String> networks,
             Set<String> passed) {
+        this(vm, bySize, networks, passed, Set.of());
+    }
+
+    /**
+     * @param bySize the size by the VM's instance type, as its node reported it
+     * @param networks names of the devices that its networks need, one each
+     * @param passed keys of taints that a failover removes or that the VM will tolerate
+     * @param replicas nodes to which the DRBD Operator's replicas tie the VM; empty if there are
+     *     none
+     */
+    NodeFit(
+            VirtualMachineDefinition vm,
+            Map<String, Long> bySize,
+            List<String> networks,
+            Set<String> passed,
+            Set<String> replicas) {
         List<String> accepted = vm.nodes();
         HostNeeds host = vm.host();
         this.selectors = accepted == null ? List.of() : accepted;
@@ -48,6 +61,7 @@ final class NodeFit {
         this.amounts = new TreeMap<>(bySize.isEmpty() && own != null ? own : bySize);
         networks.forEach(device -> amounts.merge(device, 1L, Long::sum));
         this.passed = passed;
+        this.replicas = new TreeSet<>(replicas);
     }
 
     /**
@@ -56,6 +70,22 @@ final class NodeFit {
      * @param nodes by name
      */
     Optional<String> lackingOn(Map<String, ClusterFact> nodes) {
+        if (replicas.isEmpty() || nodes.isEmpty()) {
+            return lackingOnBest(nodes);
+        }
+        String where = String.join(" and ", replicas);
+        ClusterFact node = nodes.get(where);
+        if (node == null) {
+            return Optional.of(
+                    replicas.size() > 1
+                            ? "the replicas of all its disks, which are on " + where
+                            : "its replicas, whose node %s is gone".formatted(where));
+        }
+        return lackingOnBest(Map.of(where, node))
+                .map(lacking -> "%s; its replicas tie it to %s".formatted(lacking, where));
+    }
+
+    private Optional<String> lackingOnBest(Map<String, ClusterFact> nodes) {
         List<String> fewest = null;
         for (Map.Entry<String, ClusterFact> fact : nodes.entrySet()) {
             List<String> lacking =
@@ -94,7 +124,8 @@ final class NodeFit {
         return selectors.equals(other.selectors)
                 && needs.equals(other.needs)
                 && amounts.equals(other.amounts)
-                && passed.equals(other.passed);
+                && passed.equals(other.passed)
+                && replicas.equals(other.replicas);
     }
 
     /** Labels of the nodes that can run the VM; empty for a node whose labels are unknown. */
@@ -110,6 +141,9 @@ final class NodeFit {
     /** What a node lacks. Unknown properties do not count. */
     private List<String> lackingOn(String nodeName, NodeFact node) {
         List<String> lacking = new ArrayList<>();
+        if (!replicas.stream().allMatch(nodeName::equals)) {
+            lacking.add("its replicas");
+        }
         Map<String, String> labels = node.labels();
         if (labels != null
                 && !selectors.isEmpty()

@@ -65,6 +65,25 @@ public final class PodAffinity {
         return rules;
     }
 
+    /** The labels that group nodes, for each rule that keeps this VM away from another one. */
+    public List<String> apartFrom(PodAffinity other) {
+        return topologies("podAntiAffinity", other);
+    }
+
+    /** The same for each rule that requires this VM to be near another one. */
+    public List<String> near(PodAffinity other) {
+        return topologies("podAffinity", other);
+    }
+
+    private List<String> topologies(String kind, PodAffinity other) {
+        return terms(kind)
+                .valueStream()
+                .filter(term -> namespaces(term).contains(other.namespace))
+                .filter(term -> selector(term).filter(other::isOwn).isPresent())
+                .map(term -> term.path("topologyKey").asText())
+                .toList();
+    }
+
     private JsonNode terms(String kind) {
         return vm.at(AFFINITY).path(kind).path("requiredDuringSchedulingIgnoredDuringExecution");
     }

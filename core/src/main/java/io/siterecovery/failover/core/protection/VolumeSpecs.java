@@ -77,7 +77,8 @@ public final class VolumeSpecs {
                 peer,
                 cutover,
                 spec.backingPVC(),
-                spec.nodeId());
+                spec.nodeId(),
+                spec.nodes());
     }
 
     private VolumeSpecs() {}
