@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.protection;
 
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.CUTTING_OVER;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.FAILED;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_SILENCE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_STOP;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.RECHECK;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STARTING;
@@ -26,6 +25,7 @@ import io.siterecovery.failover.core.protection.ProtectionStep.StartAsBefore;
 import io.siterecovery.failover.core.protection.ProtectionStep.StartOn;
 import io.siterecovery.failover.core.protection.ProtectionStep.StopVm;
 import io.siterecovery.failover.core.protection.ProtectionStep.Wait;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import java.time.Duration;
@@ -199,8 +199,7 @@ final class Activation {
             return report(
                     status,
                     "the VM is starting on its replicated disks"
-                            + vm.problem().map(why -> ": " + why).orElse("")
-                            + tainted(status, observed),
+                            + vm.problem().map(why -> ": " + why + taintHint(why)).orElse(""),
                     observed);
         }
         if (observed.isInPlace()) {
@@ -236,8 +235,8 @@ final class Activation {
         return report(status, Reports.absent(status, observed).orElse(waiting), observed);
     }
 
-    private static String tainted(ProtectionRequestStatus status, ProtectionObservation observed) {
-        return isOver(status, MAX_SILENCE, observed)
+    private static String taintHint(String problem) {
+        return problem.contains(ApiGroups.NODE_NOT_READY)
                 ? ". VMs cannot be scheduled on nodes with the taint siterecovery.trilio.io/not-ready until their"
                         + " DRBD resources are connected"
                 : "";

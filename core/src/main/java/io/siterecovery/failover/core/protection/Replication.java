@@ -64,6 +64,13 @@ final class Replication {
         if (observed.operatorFault().isPresent()) {
             return "replication is interrupted: " + Reports.fault(observed);
         }
+        Optional<Replica> down =
+                observed.replicas()
+                        .filter(r -> r.reachable() && (r.is("Pending") || r.is("Creating")))
+                        .findFirst();
+        if (down.isPresent()) {
+            return Reports.down(down.get());
+        }
         if (!observed.allHere(replica -> !replica.isDisconnected())) {
             return "the VM is running, but replication is interrupted and will catch up after reconnecting: "
                     + Reports.disconnected(observed);

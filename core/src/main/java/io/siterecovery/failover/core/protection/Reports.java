@@ -59,6 +59,14 @@ final class Reports {
                 .formatted(replica.cluster(), replica.status().diskState());
     }
 
+    static String down(Replica replica) {
+        return "the replica on %s is not known to be up: %s"
+                .formatted(
+                        replica.cluster(),
+                        Objects.requireNonNullElse(
+                                replica.status().message(), "no reason reported"));
+    }
+
     static String disconnected(ProtectionObservation observed) {
         return "the nodes of the two clusters cannot connect for replication; check ports 7000 to"
                 + " 7999 between them (nc -zv <node> 7000)"

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.model.DrbdVolumeSpec.Peer;
+import io.siterecovery.model.DrbdVolumeStatus;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What is special about an operator that puts DRBD underneath the VM's PVC. */
@@ -55,6 +57,49 @@ class InPlaceProtectionTest {
         world.until("Syncing");
         assertThat(world.pass(Duration.ofSeconds(45)))
                 .containsExactly("DRBD initial sync in progress for 1 volume");
+    }
+
+    @Test
+    void a_vm_that_is_slow_to_start_is_told_of_the_taint_only_by_the_scheduler() {
+        world.until("StartingVM");
+        world.use = Use.FRONTEND;
+        world.halted = false;
+        world.now = world.now.plus(Duration.ofMinutes(3));
+        assertThat(decided()).isEqualTo("the VM is starting on its replicated disks");
+        world.problem =
+                Optional.of("1 node(s) had untolerated taint {siterecovery.trilio.io/not-ready: }");
+        assertThat(decided()).endsWith("until their DRBD resources are connected");
+    }
+
+    @Test
+    void a_replica_whose_status_was_withdrawn_does_not_count_as_replicating() {
+        world.settle();
+        DrbdVolumeStatus was = world.told;
+        world.told =
+                new DrbdVolumeStatus(
+                        was.observedGeneration(),
+                        "Pending",
+                        "node worker-1 has restarted",
+                        was.drbdResource(),
+                        was.frontendPVC(),
+                        was.backingPVC(),
+                        was.nodeName(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        was.endpoint());
+        assertThat(decided())
+                .isEqualTo(
+                        "the replica on cluster1 is not known to be up: node worker-1 has restarted");
+    }
+
+    /** The message once the control plane has nothing left to do, while no one else acts. */
+    private String decided() {
+        for (int i = 0; i < 5; i++) {
+            world.carryOut(world.decide());
+        }
+        return String.valueOf(world.status.message());
     }
 
     @Test

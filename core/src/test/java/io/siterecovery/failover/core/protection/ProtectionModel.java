@@ -48,6 +48,7 @@ final class ProtectionModel {
     boolean halted;
     boolean stoppedByUs;
     Optional<String> elsewhere = Optional.empty();
+    Optional<String> problem = Optional.empty();
     boolean guest = true;
     boolean open;
     long writes;
@@ -122,7 +123,7 @@ final class ProtectionModel {
                         meantToRun(),
                         inPlace && guest && guestUses == Use.OWN && use == Use.OWN,
                         inPlace && guest && guestUses == Use.FRONTEND && use == Use.OWN,
-                        Optional.empty(),
+                        problem,
                         elsewhere),
                 List.of(volume()),
                 Optional.empty());
