@@ -11,6 +11,10 @@ spec:
         apiVersions: [v1]
         operations: [CREATE, UPDATE, DELETE]
         resources: [pods, persistentvolumes, persistentvolumeclaims]
+      - apiGroups: [policy]
+        apiVersions: [v1]
+        operations: [CREATE, DELETE]
+        resources: [poddisruptionbudgets]
   matchConditions:
     - name: controller
       expression: request.userInfo.username == 'system:serviceaccount:site-recovery:drbd-operator'
@@ -31,6 +35,11 @@ spec:
         || (variables.isOwn && has(object.spec.local) && object.spec.local.path.matches('^/dev/drbd7[0-9]{3}$'))
       reason: Forbidden
       message: the DRBD Operator can only write PersistentVolumes for DRBD devices
+    - expression: >-
+        request.resource.resource != 'poddisruptionbudgets' || request.operation == 'DELETE'
+        || (variables.isOwn && 'drbd.io/resource' in object.spec.selector.matchLabels)
+      reason: Forbidden
+      message: the DRBD Operator can only create PodDisruptionBudgets for holder pods
     - expression: >-
         request.resource.resource != 'pods' || request.operation == 'DELETE'
         || (variables.isOwn

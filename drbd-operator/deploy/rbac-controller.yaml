@@ -24,14 +24,22 @@ rules:
     verbs: [get, list, watch, create, update, delete]
   - apiGroups: [""]
     resources: [persistentvolumes]
-    verbs: [list, watch, create, update, delete]
+    verbs: [get, list, watch, create, update, delete]
   # Holder pods. list also finds the node where a VM runs.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch, create, delete]
-  # A node's hostname label, and whether the node still exists.
+  # They keep a drain from evicting the holder pod of a running VM.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [get, list, watch, create, delete]
+  # A node's labels, and whether it is cordoned or has restarted.
   - apiGroups: [""]
     resources: [nodes]
+    verbs: [get, list, watch]
+  # The binding mode and the topology of a class.
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
     verbs: [get]
   # Why a PVC gets no volume.
   - apiGroups: [""]

@@ -16,10 +16,17 @@ ports:
 syncRate:
   min: 20
   max: 100
+holder:
+  image: ""
+  imagePullSecrets: []
+  priorityClassName: drbd-holder
+metadata:
+  size: 1Gi
+  storageClassName: ""
 
 ownObjectsPolicy: true
 memory: 256Mi
-cpu: 20m
+cpu: 200m
 
 priorityClassName: system-node-critical
 nodeSelector:

@@ -19,6 +19,9 @@ spec:
     spec:
       serviceAccountName: drbd-operator
       enableServiceLinks: false
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -42,9 +45,16 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           env:
-            # The node pods have pulled it, so the VMs' namespaces need no pull Secret.
             - name: HOLDER_IMAGE
-              value: {{ include "drbd-operator.image" . }}
+              value: {{ (.Values.holder).image | default (include "drbd-operator.image" .) | quote }}
+            - name: HOLDER_PULL_SECRETS
+              value: {{ (.Values.holder).imagePullSecrets | default list | join "," | quote }}
+            - name: HOLDER_PRIORITY_CLASS
+              value: {{ (.Values.holder).priorityClassName | default "" | quote }}
+            - name: METADATA_SIZE
+              value: {{ (.Values.metadata).size | default "1Gi" | quote }}
+            - name: METADATA_CLASS
+              value: {{ (.Values.metadata).storageClassName | default "" | quote }}
             - name: FIRST_PORT
               value: {{ .Values.ports.first | quote }}
             - name: LAST_PORT

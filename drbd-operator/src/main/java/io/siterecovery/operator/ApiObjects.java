@@ -5,6 +5,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.siterecovery.operator.core.ClusterObjects;
 import io.siterecovery.operator.core.Placement;
@@ -30,6 +32,32 @@ record ApiObjects(KubernetesClient client, String namespace) implements ClusterO
     @Override
     public Optional<Node> node(String name) {
         return Optional.ofNullable(client.nodes().withName(name).get());
+    }
+
+    @Override
+    public List<Node> nodes() {
+        return client.nodes().list().getItems();
+    }
+
+    @Override
+    public Optional<PodDisruptionBudget> budget(String name) {
+        return Optional.ofNullable(
+                client.policy()
+                        .v1()
+                        .podDisruptionBudget()
+                        .inNamespace(namespace)
+                        .withName(name)
+                        .get());
+    }
+
+    @Override
+    public Optional<PersistentVolume> volume(String name) {
+        return Optional.ofNullable(client.persistentVolumes().withName(name).get());
+    }
+
+    @Override
+    public Optional<StorageClass> storageClass(String name) {
+        return Optional.ofNullable(client.storage().v1().storageClasses().withName(name).get());
     }
 
     @Override

@@ -6,10 +6,12 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
+import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
 import io.siterecovery.operator.core.ClusterPolicy;
 import io.siterecovery.operator.core.ClusterStep;
 import io.siterecovery.operator.core.Placement;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,10 @@ public final class Controller implements AutoCloseable {
     /** More than any volume needs at once. The rest follows after the other volumes' turns. */
     private static final int MAX_STEPS = 12;
 
+    /** Nodes are large, so they are neither read at once nor cached. */
+    private static final long NODES_PER_PAGE = 50;
+
+    private final Map<String, String> nodes = new ConcurrentHashMap<>();
     private final KubernetesClient client;
     private final ClusterPolicy policy;
     private final Volumes volumes;
@@ -77,7 +84,37 @@ public final class Controller implements AutoCloseable {
         reconciler.watch(
                 client.persistentVolumes().withLabel(Placement.RESOURCE).runnableInformer(0),
                 this::ownerOf);
+        reconciler.watch(
+                client.policy()
+                        .v1()
+                        .podDisruptionBudget()
+                        .inAnyNamespace()
+                        .withLabel(Placement.RESOURCE)
+                        .runnableInformer(0),
+                this::ownerOf);
+        reconciler.watchAll(
+                client.nodes()
+                        .withLimit(NODES_PER_PAGE)
+                        .runnableInformer(0)
+                        .itemStore(
+                                new ReducedStateItemStore<>(
+                                        ReducedStateItemStore.NAME_KEY_STATE,
+                                        Node.class,
+                                        client.getKubernetesSerialization())),
+                this::affectedBy);
         reconciler.start();
+    }
+
+    /** KubeVirt writes to each Node every minute, which concerns no volume. */
+    private List<String> affectedBy(Node node) {
+        String name = node.getMetadata().getName();
+        String state = ClusterPolicy.relevant(node);
+        return state.equals(nodes.put(name, state))
+                ? List.of()
+                : known.getStore().list().stream()
+                        .filter(volume -> name.equals(volume.get("status", "nodeName")))
+                        .map(Cache::metaNamespaceKeyFunc)
+                        .toList();
     }
 
     private Optional<String> ownerOf(HasMetadata object) {
@@ -128,6 +165,10 @@ public final class Controller implements AutoCloseable {
             case ClusterStep.Report(String phase, String message) -> {
                 report(volume, phase, message);
                 return false;
+            }
+            case ClusterStep.Withdraw(String message, HasMetadata frontend) -> {
+                report(volume, "Pending", message);
+                client.resource(frontend).update();
             }
             case ClusterStep.Wait _, ClusterStep.Done _ -> {
                 return false;

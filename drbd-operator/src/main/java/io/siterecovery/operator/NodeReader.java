@@ -13,11 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Finds a holder pod's disks and secret in the kubelet's directory, for one decision. */
 final class NodeReader implements NodeFacts {
 
     private static final String IMAGE = "/disk.img";
+    private static final String DEVICES = "/volumeDevices/";
+
+    /** The index of the mount point in a line of mountinfo. */
+    private static final int MOUNT_POINT = 4;
 
     private final Shell shell;
     private final String pod;
@@ -25,6 +30,7 @@ final class NodeReader implements NodeFacts {
     private final Placement placement;
     private final Optional<Replica> replica;
     private final Map<String, Disk> disks = new HashMap<>();
+    private @Nullable List<String> mounts;
 
     NodeReader(
             Shell shell,
@@ -49,9 +55,18 @@ final class NodeReader implements NodeFacts {
         return disks.computeIfAbsent(name, volume.isFilesystem() ? this::image : this::device);
     }
 
-    /** After a reboot the link exists before its device does. */
+    /**
+     * The kubelet bind-mounts each device for each pod, and mounts end with the boot. The link in
+     * the pod's own directory does not: it may name a {@code /dev/sdb} that is now another disk.
+     */
     private Disk device(String name) {
-        return find("-L", pod + "/volumeDevices", name, "b")
+        String uid = "/" + placement.holderUid();
+        String csi = DEVICES + name + "/dev" + uid;
+        String local = DEVICES + name + uid;
+        return mounts().stream()
+                .filter(path -> path.endsWith(csi) || path.endsWith(local))
+                .findFirst()
+                .or(() -> byLink(name))
                 .<Disk>map(
                         path ->
                                 new Disk.Device(
@@ -63,6 +78,53 @@ final class NodeReader implements NodeFacts {
                 .orElseGet(Disk.Absent::new);
     }
 
+    /**
+     * The in-tree iSCSI and Fibre Channel plugins name a mount after its LUN. The link says which
+     * of the pod's mounts is meant, unless the link of its other disk leads there too.
+     */
+    private Optional<String> byLink(String name) {
+        List<String> luns =
+                mounts().stream()
+                        .filter(
+                                path ->
+                                        path.contains("/iscsi" + DEVICES)
+                                                || path.contains("/fc" + DEVICES))
+                        .toList();
+        if (luns.isEmpty()) {
+            return Optional.empty();
+        }
+        String other =
+                name.equals(placement.backingVolume())
+                        ? placement.metadataVolume()
+                        : placement.backingVolume();
+        Optional<String> number =
+                linked(name).filter(own -> !linked(other).equals(Optional.of(own)));
+        return number.flatMap(
+                _ -> luns.stream().filter(lun -> numberOf(lun).equals(number)).findFirst());
+    }
+
+    private Optional<String> linked(String name) {
+        return find("-L", pod + "/volumeDevices", name, "b").flatMap(this::numberOf);
+    }
+
+    private Optional<String> numberOf(String device) {
+        return firstLine(List.of("stat", "-L", "-c", "%t:%T", device));
+    }
+
+    /** The mount points that belong to the holder pod. */
+    private List<String> mounts() {
+        if (mounts == null) {
+            String uid = "/" + placement.holderUid();
+            mounts =
+                    shell.output("list the mounts", List.of("cat", "/proc/self/mountinfo"))
+                            .lines()
+                            .map(line -> line.split(" ", MOUNT_POINT + 2)[MOUNT_POINT])
+                            .filter(path -> path.endsWith(uid) || path.startsWith(pod + "/"))
+                            .toList();
+        }
+        return mounts;
+    }
+
     /** A tenant can write to the file system, so a symbolic link must never count as the image. */
     private Disk image(String name) {
         Optional<String> directory = find("-P", pod + "/volumes", name, "d");
@@ -70,11 +132,17 @@ final class NodeReader implements NodeFacts {
             return new Disk.Absent();
         }
         boolean isCsi = directory.get().contains("/kubernetes.io~csi/");
-        String path = directory.get() + (isCsi ? "/mount" : "") + IMAGE;
+        String root = directory.get() + (isCsi ? "/mount" : "");
+        String path = root + IMAGE;
         Optional<String> size =
                 firstLine(List.of("find", path, "-maxdepth", "0", "-type", "f", "-printf", "%s"));
         if (size.isEmpty()) {
-            return new Disk.NoImage(path);
+            // After a reboot the directory is there before its file system is.
+            boolean isMounted =
+                    mounts().contains(root)
+                            || firstLine(List.of("find", root, "-maxdepth", "0", "-type", "l"))
+                                    .isPresent();
+            return isMounted ? new Disk.NoImage(path) : new Disk.Absent();
         }
         List<String> list =
                 List.of(

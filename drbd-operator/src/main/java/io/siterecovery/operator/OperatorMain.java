@@ -1,8 +1,11 @@
 package io.siterecovery.operator;
 
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.siterecovery.operator.core.ClusterPolicy;
+import io.siterecovery.operator.core.HolderSettings;
+import io.siterecovery.operator.core.MetadataSettings;
 import io.siterecovery.operator.core.SyncRates;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -24,6 +27,10 @@ public final class OperatorMain {
 
               controller  Create each volume's PVCs, holder pod and frontend PV
                             HOLDER_IMAGE           Image of the holder pods
+                            HOLDER_PULL_SECRETS    Their pull Secrets, separated by commas
+                            HOLDER_PRIORITY_CLASS  Their priority class
+                            METADATA_SIZE          Least size of a metadata PVC (default: 1Gi)
+                            METADATA_CLASS         Its storage class (default: the disk's)
                             FIRST_PORT, LAST_PORT  Ports for DRBD (default: 7000, 7999)
               node        Run DRBD on this node; needs root
                             NODE_NAME              Name of this node
@@ -74,7 +81,30 @@ public final class OperatorMain {
         if (first > last) {
             throw new IllegalArgumentException("FIRST_PORT is above LAST_PORT; swap them");
         }
-        return new ClusterPolicy(required(environment, "HOLDER_IMAGE"), first, last);
+        var holder =
+                new HolderSettings(
+                        required(environment, "HOLDER_IMAGE"),
+                        Stream.of(environment.getOrDefault("HOLDER_PULL_SECRETS", "").split(","))
+                                .map(String::strip)
+                                .filter(name -> !name.isEmpty())
+                                .toList(),
+                        environment.getOrDefault("HOLDER_PRIORITY_CLASS", ""));
+        var metadata =
+                new MetadataSettings(
+                        metadataBytes(environment), environment.getOrDefault("METADATA_CLASS", ""));
+        return new ClusterPolicy(holder, metadata, first, last);
+    }
+
+    private static long metadataBytes(Map<String, String> environment) {
+        String size = environment.get("METADATA_SIZE");
+        if (size == null) {
+            return MetadataSettings.DEFAULT.minBytes();
+        }
+        if (!size.matches("\\d{1,6}[MG]i")) {
+            throw new IllegalArgumentException(
+                    "METADATA_SIZE is %s; set it to a size such as 64Mi or 4Gi".formatted(size));
+        }
+        return Quantity.getAmountInBytes(new Quantity(size)).longValue();
     }
 
     static NodeDaemon.Settings nodeSettings(Map<String, String> environment) {

@@ -45,6 +45,12 @@ final class Reconciler implements AutoCloseable {
     /** Adds an informer, before {@link #start}. */
     <T> SharedIndexInformer<T> watch(
             SharedIndexInformer<T> informer, Function<T, Optional<String>> keyOf) {
+        return watchAll(informer, object -> keyOf.apply(object).stream().toList());
+    }
+
+    /** The same for objects that concern several keys. */
+    <T> SharedIndexInformer<T> watchAll(
+            SharedIndexInformer<T> informer, Function<T, List<String>> keysOf) {
         informer.exceptionHandler(
                 (_, failure) -> {
                     log.atWarn()
@@ -56,7 +62,7 @@ final class Reconciler implements AutoCloseable {
                 new ResourceEventHandler<T>() {
                     @Override
                     public void onAdd(T object) {
-                        keyOf.apply(object).ifPresent(Reconciler.this::look);
+                        keysOf.apply(object).forEach(Reconciler.this::look);
                     }
 
                     @Override

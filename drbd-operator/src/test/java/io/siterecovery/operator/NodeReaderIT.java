@@ -11,18 +11,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads a kubelet's directory with the real programs. */
 @EnabledOnOs(OS.LINUX)
 class NodeReaderIT {
 
-    private final Shell shell = new Shell(new LocalCommands(Duration.ofMinutes(1)));
+    private final LocalCommands local = new LocalCommands(Duration.ofMinutes(1));
+    private final List<Path> mounts = new ArrayList<>();
+    private final Shell shell = new Shell(this::run);
 
     @TempDir Path kubelet;
 
@@ -30,6 +36,11 @@ class NodeReaderIT {
     void the_image_is_found_where_the_volumes_plugin_mounts_it() throws IOException {
         Path csi = directory("volumes/kubernetes.io~csi/pv-a/mount").resolve("disk.img");
         Path nfs = directory("volumes/kubernetes.io~nfs/pv-b").resolve("disk.img");
+        assertThat(reader("Filesystem").disk("pv-a"))
+                .as("after a reboot")
+                .isEqualTo(new Disk.Absent());
+        mounts.add(directory("volumes/kubernetes.io~csi/pv-a/mount"));
+        mounts.add(directory("volumes/kubernetes.io~nfs/pv-b"));
         assertThat(reader("Filesystem").disk("pv-a")).isEqualTo(new Disk.NoImage(csi.toString()));
         assertThat(reader("Filesystem").disk("pv-b")).isEqualTo(new Disk.NoImage(nfs.toString()));
         assertThat(reader("Filesystem").disk("pv-c")).isEqualTo(new Disk.Absent());
@@ -38,16 +49,66 @@ class NodeReaderIT {
     @Test
     void a_symbolic_link_is_no_image() throws IOException {
         Path image = directory("volumes/kubernetes.io~csi/pv-a/mount").resolve("disk.img");
+        mounts.add(directory("volumes/kubernetes.io~csi/pv-a/mount"));
         Files.createSymbolicLink(image, Files.writeString(kubelet.resolve("other"), "data"));
         assertThat(reader("Filesystem").disk("pv-a")).isInstanceOf(Disk.NoImage.class);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "kubernetes.io~csi,kubernetes.io/csi/volumeDevices/pv-data/dev",
+        "kubernetes.io~local-volume,kubernetes.io~local-volume/volumeDevices/pv-data",
+        "kubernetes.io~iscsi,kubernetes.io/iscsi/volumeDevices/iface-default/10.0.0.9:3260-iqn.2026-01.example:db-lun-0",
+        "kubernetes.io~fc,kubernetes.io/fc/volumeDevices/50060e801049cfd1-lun-0"
+    })
+    void after_a_reboot_a_disk_is_used_only_once_the_kubelet_has_mapped_it_again(
+            String plugin, String global) throws IOException {
+        link(directory("volumeDevices/" + plugin).resolve("pv-data"), "/dev/zero");
+        assertThat(reader("Block").disk("pv-data")).isEqualTo(new Disk.Absent());
+        Path mounted = mount(global, "/dev/null");
+        link(directory("volumeDevices/" + plugin).resolve("pv-data"), "/dev/null");
+        assertThat(reader("Block").disk("pv-data"))
+                .isEqualTo(new Disk.Device(mounted.toString(), 4096));
+    }
+
     @Test
-    void a_link_whose_device_is_not_back_after_a_reboot_is_no_disk() throws IOException {
-        Files.createSymbolicLink(
-                directory("volumeDevices/kubernetes.io~csi").resolve("pv-a"),
-                Files.createFile(kubelet.resolve("published")));
-        assertThat(reader("Block").disk("pv-a")).isEqualTo(new Disk.Absent());
+    void an_old_link_to_what_is_now_the_metadata_is_no_data_disk() throws IOException {
+        Path links = directory("volumeDevices/kubernetes.io~fc");
+        link(links.resolve("pv-data"), "/dev/zero");
+        link(links.resolve("pv-metadata"), "/dev/zero");
+        mount("kubernetes.io/fc/volumeDevices/50060e801049cfd1-lun-1", "/dev/zero");
+        assertThat(reader("Block").disk("pv-data")).isEqualTo(new Disk.Absent());
+    }
+
+    private Path mount(String global, String device) throws IOException {
+        Path file =
+                Files.createDirectories(kubelet.resolve("plugins").resolve(global))
+                        .resolve("holder-1");
+        link(file, device);
+        mounts.add(file);
+        return file;
+    }
+
+    private static void link(Path link, String device) throws IOException {
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, Path.of(device));
+    }
+
+    /** Only root can mount or make block devices, so links to character devices stand for both. */
+    private NodeCommands.Result run(List<String> command) throws IOException {
+        if (command.getFirst().equals("blockdev")) {
+            return new NodeCommands.Result(0, "4096", "");
+        }
+        var result =
+                local.run(command.stream().map(word -> word.equals("b") ? "c" : word).toList());
+        if (!command.getLast().equals("/proc/self/mountinfo")) {
+            return result;
+        }
+        String added =
+                mounts.stream()
+                        .map("90 30 0:5 /sdb %s rw master:2 - devtmpfs udev rw\n"::formatted)
+                        .collect(Collectors.joining());
+        return new NodeCommands.Result(0, result.output() + added, "");
     }
 
     @Test

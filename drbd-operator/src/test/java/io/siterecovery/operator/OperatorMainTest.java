@@ -3,6 +3,10 @@ package io.siterecovery.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.siterecovery.operator.core.ClusterPolicy;
+import io.siterecovery.operator.core.HolderSettings;
+import io.siterecovery.operator.core.MetadataSettings;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +25,30 @@ class OperatorMainTest {
                                 OperatorMain.clusterPolicy(
                                         Map.of("FIRST_PORT", "7500", "LAST_PORT", "7100")))
                 .hasMessageContaining("swap them");
+    }
+
+    @Test
+    void the_charts_values_reach_holder_pods_and_metadata() {
+        ClusterPolicy policy =
+                OperatorMain.clusterPolicy(
+                        Map.of(
+                                "HOLDER_IMAGE",
+                                "i",
+                                "HOLDER_PULL_SECRETS",
+                                "a,b",
+                                "HOLDER_PRIORITY_CLASS",
+                                "p",
+                                "METADATA_SIZE",
+                                "4Gi",
+                                "METADATA_CLASS",
+                                "c"));
+        assertThat(policy.holder()).isEqualTo(new HolderSettings("i", List.of("a", "b"), "p"));
+        assertThat(policy.metadata()).isEqualTo(new MetadataSettings(4L << 30, "c"));
+        assertThatThrownBy(
+                        () ->
+                                OperatorMain.clusterPolicy(
+                                        Map.of("HOLDER_IMAGE", "i", "METADATA_SIZE", "4")))
+                .hasMessage("METADATA_SIZE is 4; set it to a size such as 64Mi or 4Gi");
     }
 
     @ParameterizedTest

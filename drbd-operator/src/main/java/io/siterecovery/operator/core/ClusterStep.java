@@ -18,8 +18,17 @@ public sealed interface ClusterStep {
     /** Says why the volume has no node yet. From then on only its node writes the status. */
     record Report(String phase, String message) implements ClusterStep {}
 
+    /**
+     * Withdraws what the node has reported, and then records in the frontend PV that this was done.
+     */
+    record Withdraw(String message, HasMetadata frontend) implements ClusterStep {}
+
     /** Waits for something that may cause no event. */
     record Wait() implements ClusterStep {}
 
     record Done() implements ClusterStep {}
+
+    static Report failed(String format, Object... values) {
+        return new Report("Failed", format.formatted(values));
+    }
 }

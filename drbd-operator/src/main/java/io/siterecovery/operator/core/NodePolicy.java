@@ -120,6 +120,7 @@ public final class NodePolicy {
     private Optional<NodeStep> checkBacking() {
         boolean mayCreate = volume.givenBackingClaim().isEmpty() && !volume.wasPrepared();
         return switch (node.disk(placement.backingVolume())) {
+            case Disk.Absent _ when volume.leavesDataToVm() -> Optional.empty();
             case Disk.Absent _ -> Optional.of(notAttached(placement.backingClaim()));
             case Disk.NoImage(String path) when mayCreate ->
                     Optional.of(Commands.createImage(path, volume.spec().sizeBytes()));
@@ -279,9 +280,7 @@ public final class NodePolicy {
     }
 
     private NodeStep noImage(String claim) {
-        return failed(
-                "PVC %s is not mounted, or has no regular file disk.img; check its content"
-                        .formatted(claim));
+        return failed("PVC %s has no regular file disk.img; check its content".formatted(claim));
     }
 
     private NodeStep waiting(String message) {

@@ -86,6 +86,14 @@ public record Volume(ObjectMeta meta, DrbdVolumeSpec spec, DrbdVolumeStatus stat
         return "Filesystem".equals(spec.volumeMode());
     }
 
+    /**
+     * Whether the backing PVC must stay unmounted, because the VM may be using it. With SELinux,
+     * each new pod relabels a file system, which locks a running guest out of its disk.
+     */
+    boolean leavesDataToVm() {
+        return isFilesystem() && givenBackingClaim().isPresent() && !spec.isCutOver();
+    }
+
     /** Whether the disks were ever reported as complete. From then on they may hold data. */
     public boolean wasPrepared() {
         return status.endpoint() != null;

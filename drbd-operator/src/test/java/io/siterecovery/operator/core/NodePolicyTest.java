@@ -175,6 +175,16 @@ class NodePolicyTest {
     }
 
     @Test
+    void a_file_system_that_its_vm_has_is_needed_only_at_the_cutover() {
+        Run run = new Run("Filesystem", true);
+        run.node.hasData = false;
+        assertThat(run.apply(source("Filesystem", false)).phase()).isEqualTo("Prepared");
+        assertThat(run.apply(source("Filesystem", true)).message()).contains("attach PVC db");
+        run.node.hasData = true;
+        assertThat(run.settle().phase()).isEqualTo("Ready");
+    }
+
+    @Test
     void after_a_reboot_it_waits_for_the_kubelet() {
         Run run = replicating();
         run.node.reboot();

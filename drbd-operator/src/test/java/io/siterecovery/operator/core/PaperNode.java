@@ -19,6 +19,7 @@ final class PaperNode implements NodeFacts {
     final Map<String, Long> sizes = new HashMap<>();
     final Set<String> loops = new HashSet<>();
     boolean mounted = true;
+    boolean hasData = true;
     Optional<String> secret = Optional.of(SECRET);
 
     // The metadata.
@@ -71,7 +72,7 @@ final class PaperNode implements NodeFacts {
 
     @Override
     public Disk disk(String volume) {
-        if (!mounted) {
+        if (!mounted || (!hasData && volume.equals("pv-data"))) {
             return new Disk.Absent();
         }
         if (!isFilesystem) {

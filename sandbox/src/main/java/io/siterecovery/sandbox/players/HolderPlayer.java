@@ -3,16 +3,18 @@ package io.siterecovery.sandbox.players;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.definition.NodeSelectors;
 import io.siterecovery.operator.core.Manifests;
 import io.siterecovery.operator.core.Placement;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Simulates the scheduler, the kubelet and the CSI provisioner for the DRBD Operator's holder pods
@@ -56,6 +58,15 @@ final class HolderPlayer {
         return on(node, podUid)
                 .filter(pod -> pod.volumes().containsValue(volume))
                 .map(_ -> hosts.disk(node, volume));
+    }
+
+    /** The volumes of the pods on a node, by the pod's UID. */
+    Map<String, List<String>> volumes(String node) {
+        return started.values().stream()
+                .filter(pod -> pod.node().equals(node))
+                .collect(
+                        Collectors.toMap(
+                                pod -> uid(pod.pod()), pod -> List.copyOf(pod.volumes().values())));
     }
 
     /** The device of a PVC that a holder pod has, by {@code <namespace>/<name>}. */
@@ -130,24 +141,46 @@ final class HolderPlayer {
         }
     }
 
-    /** The pod's required node, else that of the VM's other disks, else the least used one. */
-    private Optional<String> nodeFor(JsonNode pod) {
-        JsonNode affinity = pod.at("/spec/affinity/nodeAffinity").findPath("values").path(0);
-        String required = pod.at("/spec/nodeName").asText(affinity.asText());
-        Optional<String> given =
-                required.isEmpty()
-                        ? started.values().stream()
-                                .filter(other -> vm(other.pod()).equals(vm(pod)))
-                                .map(Started::node)
-                                .findFirst()
-                        : Optional.of(required);
-        return given.map(List::of).orElse(site.nodes).stream()
-                .filter(hosts::isPowered)
-                .min(Comparator.comparingLong(this::load));
-    }
-
-    private long load(String node) {
-        return started.values().stream().filter(pod -> pod.node().equals(node)).count();
+    /**
+     * The scheduler's choice: among the nodes that the pod accepts, that of the VM's other disks,
+     * else the preferred one, else the first. Holder pods are too small to change its scores.
+     */
+    private Optional<String> nodeFor(JsonNode pod) throws IOException, InterruptedException {
+        JsonNode spec = pod.path("spec");
+        if (!spec.path("nodeName").asText().isEmpty()) {
+            return Optional.of(spec.path("nodeName").asText()).filter(hosts::isPowered);
+        }
+        List<String> selectors = NodeSelectors.of(spec);
+        List<String> siblings =
+                started.values().stream()
+                        .filter(
+                                other ->
+                                        spec.at("/affinity").has("podAffinity")
+                                                && vm(other.pod()).equals(vm(pod)))
+                        .map(Started::node)
+                        .toList();
+        String preferred =
+                spec.at("/affinity/nodeAffinity/preferredDuringSchedulingIgnoredDuringExecution")
+                        .findPath("values")
+                        .path(0)
+                        .asText();
+        List<String> nodes = new ArrayList<>();
+        for (JsonNode node : site.list("/api/v1/nodes")) {
+            String name = node.at("/metadata/name").asText();
+            Map<String, String> labels = new HashMap<>();
+            node.at("/metadata/labels")
+                    .properties()
+                    .forEach(l -> labels.put(l.getKey(), l.getValue().asText()));
+            if (site.nodes.contains(name)
+                    && hosts.isPowered(name)
+                    && (siblings.isEmpty() || siblings.contains(name))
+                    && (selectors.isEmpty()
+                            || selectors.stream()
+                                    .anyMatch(s -> NodeSelectors.matches(s, name, labels)))) {
+                nodes.add(name);
+            }
+        }
+        return nodes.contains(preferred) ? Optional.of(preferred) : nodes.stream().findFirst();
     }
 
     private void bind(JsonNode pod, String node) throws IOException, InterruptedException {

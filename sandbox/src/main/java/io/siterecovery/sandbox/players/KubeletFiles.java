@@ -16,11 +16,8 @@ record KubeletFiles(String node, DrbdHosts hosts, HolderPlayer holders) implemen
 
     static final String ROOT = "/var/lib/kubelet";
 
-    private static final Pattern DEVICE =
-            Pattern.compile(
-                    "find -L "
-                            + ROOT
-                            + "/pods/([^/]+)/volumeDevices -mindepth 2 -maxdepth 2 -name (\\S+) -type b");
+    private static final String DEVICES = ROOT + "/plugins/kubernetes.io/csi/volumeDevices/";
+    private static final Pattern DEVICE = Pattern.compile(DEVICES + "([^/]+)/dev/([^/]+)");
     private static final Pattern SECRET =
             Pattern.compile(
                     "head -c 64 "
@@ -38,10 +35,9 @@ record KubeletFiles(String node, DrbdHosts hosts, HolderPlayer holders) implemen
     }
 
     private Result answer(List<String> command) throws IOException {
-        String line = String.join(" ", command);
-        Matcher device = DEVICE.matcher(line);
-        if (device.matches()) {
-            return file(holders.device(node, device.group(1), device.group(2)));
+        String line = String.join(" ", command.stream().map(this::resolved).toList());
+        if (line.equals("cat /proc/self/mountinfo")) {
+            return new Result(0, mounts(), "");
         }
         Matcher secret = SECRET.matcher(line);
         if (secret.matches()) {
@@ -56,11 +52,32 @@ record KubeletFiles(String node, DrbdHosts hosts, HolderPlayer holders) implemen
         if (line.contains(ROOT)) {
             return file(Optional.empty());
         }
-        DrbdHosts.Output output = hosts.run(node, command);
+        DrbdHosts.Output output = hosts.run(node, command.stream().map(this::resolved).toList());
         return new Result(
                 output.exitCode(),
                 String.join("\n", output.stdout()),
                 String.join("\n", output.stderr()));
+    }
+
+    private String mounts() {
+        StringBuilder lines = new StringBuilder();
+        holders.volumes(node)
+                .forEach(
+                        (pod, volumes) ->
+                                volumes.forEach(
+                                        volume ->
+                                                lines.append(
+                                                        "90 30 0:5 /disk %s%s/dev/%s rw - devtmpfs udev rw\n"
+                                                                .formatted(DEVICES, volume, pod))));
+        return lines.toString();
+    }
+
+    /** The host's own path of a device that the kubelet has mounted. */
+    private String resolved(String argument) {
+        Matcher device = DEVICE.matcher(argument);
+        return device.matches()
+                ? holders.device(node, device.group(2), device.group(1)).orElse(argument)
+                : argument;
     }
 
     private static Result file(Optional<String> found) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Simulates the kubelets: creates the Node objects and reports whether each host is powered on. */
 final class NodePlayer implements WorkQueue.Work {
@@ -95,6 +96,12 @@ final class NodePlayer implements WorkQueue.Work {
                                         ready.equals("True")
                                                 ? "KubeletReady"
                                                 : "NodeStatusUnknown")),
+                        // A node that is ready again has booted. A silent one keeps its last
+                        // report.
+                        "nodeInfo",
+                        ready.equals("True")
+                                ? Map.of("bootID", UUID.randomUUID().toString())
+                                : Map.of(),
                         "addresses",
                         List.of(Map.of("type", "Hostname", "address", name)),
                         "capacity",

@@ -3,9 +3,12 @@ package io.siterecovery.sandbox.players;
 import io.siterecovery.operator.Controller;
 import io.siterecovery.operator.NodeDaemon;
 import io.siterecovery.operator.core.ClusterPolicy;
+import io.siterecovery.operator.core.HolderSettings;
+import io.siterecovery.operator.core.MetadataSettings;
 import io.siterecovery.operator.core.SyncRates;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class OperatorPods implements DrbdHosts.Listener, AutoCloseable {
 
     private static final ClusterPolicy POLICY =
-            new ClusterPolicy("site-recovery/drbd-operator", 7000, 7999);
+            new ClusterPolicy(
+                    new HolderSettings("site-recovery/drbd-operator", List.of(), ""),
+                    MetadataSettings.DEFAULT,
+                    7000,
+                    7999);
 
     private final DrbdOperator.Site site;
     private final DrbdHosts hosts;

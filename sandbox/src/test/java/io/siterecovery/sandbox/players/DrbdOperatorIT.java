@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -130,12 +132,20 @@ class DrbdOperatorIT {
         hosts.healLinks(east.nodes, west.nodes);
         inSync();
 
+        upgradeAndDrain();
+
         // The Primary crashes under its VM.
         hosts.powerOff(east.nodes);
         reaches(west, "connection", "Connecting");
+        reaches(east, "phase", "Pending");
+        assertThat(status(east, "message")).startsWith("node east-1 is unreachable");
+        assertThat(status(east, "role")).isEmpty();
         hosts.powerOn(east.nodes);
         inSync();
+        cordon(east, true);
         stop(east);
+        until("the end of the budget once the VM has stopped", () -> budgets(east).isEmpty());
+        cordon(east, false);
         run(west, "db-drbd");
         restartOperator();
         stop(west);
@@ -154,6 +164,63 @@ class DrbdOperatorIT {
         stop(east);
         assertThat(hosts.writes().lost()).isEmpty();
         assertThat(hosts.doubleUses()).isEmpty();
+    }
+
+    /** The VM runs at east throughout. */
+    private static void upgradeAndDrain() {
+        String holder = holder(east).getMetadata().getUid();
+        // The last release had no budgets.
+        operator.silent(true);
+        budgets(east).forEach(budget -> east.human.resource(budget).delete());
+        cordon(east, true);
+        operator.silent(false);
+        until("the budget of the VM's holder", () -> budgets(east).size() == 1);
+
+        cordon(west, true);
+        until("the end of the standby's budget", () -> budgets(west).isEmpty());
+        west.human.resource(holder(west)).delete();
+        reaches(
+                west,
+                "message",
+                "node west-1 is drained; replication resumes when you uncordon it");
+        reaches(east, "connection", "Connecting");
+        cordon(west, false);
+        inSync();
+        until("the standby's budget", () -> budgets(west).size() == 1);
+
+        assertThat(budgets(east)).hasSize(1);
+        assertThat(holder(east).getMetadata().getUid()).isEqualTo(holder);
+        assertThat(east.runs("db")).isTrue();
+        cordon(east, false);
+    }
+
+    private static void cordon(PlayersWorld site, boolean on) {
+        site.human
+                .nodes()
+                .withName(site.nodes.getFirst())
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"spec\": {\"unschedulable\": " + on + "}}");
+    }
+
+    private static List<PodDisruptionBudget> budgets(PlayersWorld site) {
+        return site.human
+                .policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(NAMESPACE)
+                .list()
+                .getItems();
+    }
+
+    private static Pod holder(PlayersWorld site) {
+        return site.human
+                .pods()
+                .inNamespace(NAMESPACE)
+                .withLabel("drbd.io/resource")
+                .list()
+                .getItems()
+                .getFirst();
     }
 
     @Test
@@ -184,6 +251,15 @@ class DrbdOperatorIT {
             assertThatThrownBy(claim::delete).hasMessageContaining("can only delete objects");
             assertThatThrownBy(() -> controller.resource(pod).create())
                     .hasMessageContaining("can only create unprivileged holder pods");
+            String budget =
+                    """
+                    apiVersion: policy/v1
+                    kind: PodDisruptionBudget
+                    metadata: {name: b, namespace: default, labels: {drbd.io/resource: r}}
+                    spec: {minAvailable: 1, selector: {matchLabels: {app: other}}}
+                    """;
+            assertThatThrownBy(() -> controller.resource(budget).create())
+                    .hasMessageContaining("PodDisruptionBudgets for holder pods");
         }
     }
 

@@ -149,8 +149,10 @@ class ProtectionE2E {
                 .contains("DRBDVolume wiki-disk on cluster2: no space left")
                 .contains("freeing space", "The VM is not affected");
         assertThat(vms.guest("wiki")).isEqualTo(guest);
+        String best = in.dr.field("dv", "wiki-disk", NAMESPACE, "{.spec.nodes[0]}");
         vms.operator().noSpace("cluster2", false);
         vms.reaches("wiki", "Protected");
+        assertThat(in.dr.field("dv", "wiki-disk", NAMESPACE, "{.status.nodeName}")).isEqualTo(best);
         assertThat(vms.lost()).isEmpty();
     }
 }

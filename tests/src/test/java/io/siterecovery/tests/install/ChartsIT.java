@@ -253,6 +253,16 @@ class ChartsIT {
         assertThat(helm.out("template", chart, "--api-versions", "security.openshift.io/v1"))
                 .contains("system:openshift:scc:privileged")
                 .doesNotContain("runAsUser: 65532");
+        assertThat(helm.out("template", chart))
+                .contains("kind: PriorityClass", "value: \"drbd-holder\"", "cpu: 200m");
+        assertThat(
+                        helm.out(
+                                "template",
+                                chart,
+                                "--set",
+                                "holder.image=public/sleep:1,holder.imagePullSecrets={a,b},holder.priorityClassName=own"))
+                .contains("value: \"public/sleep:1\"", "value: \"a,b\"", "value: \"own\"")
+                .doesNotContain("kind: PriorityClass");
         assertThat(helm.err("template", chart, "--set", "ports.first=7500,ports.last=7100"))
                 .contains("swap them");
         assertThat(helm.err("template", chart, "--set", "ports.first=80")).contains("7000");
