@@ -44,6 +44,7 @@ class ChartFilesTest {
     @ParameterizedTest
     @CsvSource({
         "drbd-agent,    /cpu,               2",
+        "drbd-operator, /cpu,               2",
         "site-manager,  /cpu,               1",
         "site-recovery, /tenantManager/cpu, 1",
         "site-recovery, /controlPlane/cpu,  2",
