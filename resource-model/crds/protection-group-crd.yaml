@@ -518,7 +518,7 @@ spec:
                       type: string
                       maxLength: 63
                     reason:
-                      description: Why the VM is not in its desired state.
+                      description: "Why the VM is not in its desired state, or which replica its node lacks."
                       type: string
                       maxLength: 1024
                     volumes:

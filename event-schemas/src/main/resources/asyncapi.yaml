@@ -1063,6 +1063,14 @@ components:
           description: "PersistentVolumeClaims attached as read-only CD-ROMs; absent if there are none"
           items:
             type: "string"
+        replicaAffinity:
+          type: "object"
+          description: "Weights of the nodes that Site Recovery has made the VM prefer at this site, which the digest ignores; absent if there are none"
+          additionalProperties:
+            type: "integer"
+        ownPreferences:
+          type: "boolean"
+          description: "True if the user has given the VM scheduling preferences"
     Need:
       type: "object"
       description: "An object that a VM refers to."

@@ -25,6 +25,7 @@ import io.siterecovery.failover.failovers.Failovers;
 import io.siterecovery.failover.groups.InvalidGroupReports;
 import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
+import io.siterecovery.failover.groups.ReplicaAffinities;
 import io.siterecovery.failover.groups.Selectors;
 import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.plans.RecoveryPlans;
@@ -159,6 +160,7 @@ public final class TenantWork {
                         definitions,
                         new Selectors(services, watches),
                         new MemberRemovals(services, definitions::isSyncing),
+                        new ReplicaAffinities(services),
                         new Requests(services),
                         new TestFailovers(services),
                         new ProtectionRequests(services),

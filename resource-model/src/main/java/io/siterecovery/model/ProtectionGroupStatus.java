@@ -190,7 +190,10 @@ public record ProtectionGroupStatus(
     public record MemberStatus(
             @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
             @Schema(value = "Observed state of the VM.", maxLength = 63) String state,
-            @Schema(value = "Why the VM is not in its desired state.", maxLength = 1024)
+            @Schema(
+                            value =
+                                    "Why the VM is not in its desired state, or which replica its node lacks.",
+                            maxLength = 1024)
                     @Nullable String reason,
             @Schema(
                             value = "Replication status of each volume of the VM.",

@@ -46,6 +46,8 @@ public final class ResourceKind {
                     "VirtualMachineInstanceMigration",
                     "virtualmachineinstancemigrations",
                     true);
+    public static final ResourceKind KUBEVIRT =
+            new ResourceKind("kubevirt.io", "v1", "KubeVirt", "kubevirts", true);
     public static final ResourceKind POD = core("Pod", "pods", true);
     public static final ResourceKind PERSISTENT_VOLUME_CLAIM =
             core("PersistentVolumeClaim", "persistentvolumeclaims", true);

@@ -28,6 +28,7 @@ import io.siterecovery.model.definition.NodeSelectors;
 import io.siterecovery.model.definition.PodAffinity;
 import io.siterecovery.model.definition.Reference;
 import io.siterecovery.model.definition.References;
+import io.siterecovery.model.definition.ReplicaAffinity;
 import io.siterecovery.model.definition.VolumeMigration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -280,7 +281,9 @@ public final class Projections {
                 nodes.isEmpty() ? null : nodes,
                 HostProjection.needs(
                         vm.at("spec", "template", "spec"), new PodAffinity(definition)),
-                discs(definition.at("/spec/template/spec")));
+                discs(definition.at("/spec/template/spec")),
+                ReplicaAffinity.weights(definition),
+                ReplicaAffinity.hasOwnPreferences(definition) ? true : null);
     }
 
     private static boolean lacksIdentity(JsonNode firmware) {

@@ -1,6 +1,9 @@
 package io.siterecovery.events.cluster;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *     acceptable
  * @param host other node requirements; absent if there are none
  * @param discs PVCs attached as read-only CD-ROMs; absent if there are none
+ * @param replicaAffinity weights of the nodes that Site Recovery has made the VM prefer at this
+ *     site, which the digest ignores; absent if there are none
+ * @param ownPreferences true if the user has given the VM scheduling preferences
  */
 public record VirtualMachineDefinition(
         String digest,
@@ -27,7 +33,31 @@ public record VirtualMachineDefinition(
         @Nullable Boolean openFirmware,
         @Nullable List<String> nodes,
         @Nullable HostNeeds host,
-        @Nullable List<String> discs) {
+        @Nullable List<String> discs,
+        @Nullable Map<String, Integer> replicaAffinity,
+        @Nullable Boolean ownPreferences) {
+
+    public VirtualMachineDefinition(
+            String digest,
+            List<Need> needs,
+            List<String> openInterfaces,
+            boolean keepsState,
+            @Nullable Boolean openFirmware,
+            @Nullable List<String> nodes,
+            @Nullable HostNeeds host,
+            @Nullable List<String> discs) {
+        this(
+                digest,
+                needs,
+                openInterfaces,
+                keepsState,
+                openFirmware,
+                nodes,
+                host,
+                discs,
+                null,
+                null);
+    }
 
     public VirtualMachineDefinition(
             String digest,
@@ -53,6 +83,10 @@ public record VirtualMachineDefinition(
         openInterfaces = List.copyOf(openInterfaces);
         nodes = nodes == null ? null : List.copyOf(nodes);
         discs = discs == null || discs.isEmpty() ? null : List.copyOf(discs);
+        replicaAffinity =
+                replicaAffinity == null || replicaAffinity.isEmpty()
+                        ? null
+                        : Collections.unmodifiableMap(new TreeMap<>(replicaAffinity));
     }
 
     /**

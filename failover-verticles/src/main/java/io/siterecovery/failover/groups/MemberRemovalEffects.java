@@ -14,6 +14,7 @@ import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.RetainedVolumes;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
+import io.siterecovery.failover.core.group.membership.AffinityPolicy;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -38,6 +39,7 @@ public final class MemberRemovalEffects {
     private final FenceWrites fences;
     private final GroupEffects effects;
     private final Deletions deletions;
+    private final AffinityWrites affinities;
 
     public MemberRemovalEffects(
             Ports ports, TenantView view, OwnershipStore ownerships, FenceWrites fences) {
@@ -46,6 +48,7 @@ public final class MemberRemovalEffects {
         this.ownerships = ownerships;
         this.fences = fences;
         this.deletions = new Deletions(ports);
+        this.affinities = new AffinityWrites(ports, view);
         this.effects =
                 new GroupEffects(ports, view, ownerships, fences, new GroupObjects(ports, view));
     }
@@ -87,7 +90,8 @@ public final class MemberRemovalEffects {
                                     retained.stream()
                                             .map(volume -> restoreReclaimPolicy(at, volume))
                                             .toList())
-                            .transform(_ -> removeFencingToken(group, at, vm, observed));
+                            .transform(_ -> removeAffinity(group, at, vm, observed))
+                            .compose(left -> removeFencingToken(group, at, vm, left));
             case MemberRemoval.Step.Unfence(var at, var observed, var vms) ->
                     fences.unfence(at, group.namespace(), observed, vms);
             case MemberRemoval.Step.UnfenceLast(var at, var observed, var vms, var goneFrom) ->
@@ -203,15 +207,36 @@ public final class MemberRemovalEffects {
                                 : Future.failedFuture(failure));
     }
 
+    /**
+     * A deployment that is being removed may end with the last fencing token, so this comes first.
+     * If it cannot be done now, {@link ReplicaAffinities} does it later.
+     */
+    private Future<VirtualMachineFact> removeAffinity(
+            GroupId group, ClusterId at, String vm, VirtualMachineFact observed) {
+        if (AffinityPolicy.current(observed).isEmpty()) {
+            return Future.succeededFuture(observed);
+        }
+        return affinities
+                .write(key(group, at, vm), observed, Map.of())
+                .map(
+                        written ->
+                                written.map(now -> ResponseFacts.patched(observed, now))
+                                        .orElse(observed))
+                .otherwise(observed);
+    }
+
+    private static FactKey key(GroupId group, ClusterId at, String vm) {
+        return new FactKey(
+                at.name(), ResourceKind.VIRTUAL_MACHINE.qualified(), group.namespace(), vm);
+    }
+
     private Future<?> removeFencingToken(
             GroupId group, ClusterId at, String vm, VirtualMachineFact observed) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
         metadata.put("resourceVersion", observed.meta().resourceVersion());
         metadata.putObject("annotations").putNull(ApiGroups.CLAIM);
-        FactKey key =
-                new FactKey(
-                        at.name(), ResourceKind.VIRTUAL_MACHINE.qualified(), group.namespace(), vm);
+        FactKey key = key(group, at, vm);
         return ResponseFacts.evictIfNotFound(
                         view,
                         key,

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts, stops and fences each group's VMs according to its ownership and desired state, and
- * updates its status. No other class patches VMs.
+ * updates its status. No other class changes their power state.
  */
 public final class ProtectionGroups implements Capability {
 

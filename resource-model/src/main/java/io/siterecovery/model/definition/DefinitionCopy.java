@@ -190,6 +190,7 @@ public final class DefinitionCopy {
         ObjectNode copy = withoutTies(kind, object);
         if (kind.equals(ResourceKind.VIRTUAL_MACHINE)) {
             halt(copy);
+            ReplicaAffinity.removeFrom(copy);
             VolumeMigration.undoRunning(copy.at(VOLUMES), object);
             pin(copy, object);
         } else if (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {

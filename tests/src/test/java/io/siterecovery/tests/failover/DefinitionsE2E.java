@@ -9,7 +9,10 @@ import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.time.Duration;
 import java.util.List;
@@ -284,27 +287,40 @@ class DefinitionsE2E {
     @Test
     void odd_changes_of_a_vm_that_runs_arrive_whole_or_not_at_all() {
         String vm = "app-server-1";
-        String template = "{.spec.template}";
         in.primary.apply(group(CANONICAL, NAMESPACE, "odd-changes", vm));
         said(in.primary, "odd-changes", "Synced", "True Copied");
         OddGroups.changes(vm + "-disk")
                 .forEach(
                         (what, change) -> {
                             change(vm, change.toString());
-                            String whole = field(in.primary, "vm", vm, template);
+                            String whole = template(in.primary, vm);
                             assertThat(whole).as(what).contains("\"part\"");
-                            becomes(in.dr, "vm", vm, template, whole);
+                            await().atMost(TIMEOUT)
+                                    .untilAsserted(
+                                            () -> assertThat(template(in.dr, vm)).isEqualTo(whole));
                         });
         in.dr.apply(REFUSING);
-        String before = field(in.dr, "vm", vm, template);
+        String before = template(in.dr, vm);
         change(
                 vm,
                 """
                 {"spec": {"template": {"spec": {"hostname": "refused", "subdomain": "too"}}}}
                 """);
         said(in.primary, "odd-changes", "Synced", "not on this site");
-        assertThat(field(in.dr, "vm", vm, template)).isEqualTo(before);
+        assertThat(template(in.dr, vm)).isEqualTo(before);
         assertThat(field(in.primary, "vmi", vm, "{.status.phase}")).isEqualTo("Running");
+    }
+
+    /** Without the affinity, which names the nodes of each site's replicas. */
+    private static String template(Kubectl cluster, String vm) {
+        try {
+            JsonNode template =
+                    ResourceJson.mapper().readTree(field(cluster, "vm", vm, "{.spec.template}"));
+            template.withObjectProperty("spec").remove("affinity");
+            return template.toString();
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private void change(String vm, String patch) {

@@ -18,6 +18,7 @@ import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
 import io.siterecovery.model.definition.Difference;
 import io.siterecovery.model.definition.GuestIdentity;
+import io.siterecovery.model.definition.ReplicaAffinity;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -322,6 +323,7 @@ public final class DefinitionPolicy {
             home.note(metadata.withObject("/annotations"));
             home.notePins(patch);
             DataVolumeTemplates.removeUnused(patch, found);
+            ReplicaAffinity.keep(patch, wanted, found);
         }
         overwrite.annotate(metadata, wanted);
         Step.Update write = new Step.Update(patch, differences, !isVm);

@@ -14,10 +14,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.FenceFact;
+import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.StorageClassFact;
+import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
@@ -224,6 +226,9 @@ public abstract class GroupScene {
         String placementCount = "";
         @Nullable String printableStatus;
         @Nullable String runStrategy;
+        @Nullable VirtualMachineDefinition vmDefinition;
+        String host = "n1";
+        List<LauncherPodFact> launchers = List.of();
         String notedStrategy = "";
         String notedPower = "";
         Optional<String> noNode = Optional.empty();
@@ -363,7 +368,7 @@ public abstract class GroupScene {
                             List.of("vm-disk"),
                             List.of(),
                             printableStatus,
-                            null,
+                            vmDefinition,
                             null,
                             lockedBy,
                             startRequested,
@@ -377,14 +382,14 @@ public abstract class GroupScene {
                                             new ObjectMeta(
                                                     "vmi", "5", 1, instanceStarted, null, Map.of()),
                                             instancePhase,
-                                            "n1",
+                                            host,
                                             true,
                                             null,
                                             null,
                                             addedClaims,
                                             agentAnswers))
                             : Optional.empty(),
-                    List.of(),
+                    launchers,
                     exists ? List.of(disk()) : List.of(),
                     Optional.empty(),
                     noNode,

@@ -1,11 +1,13 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.ReplicaNodes;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.power.PowerPolicy;
 import io.siterecovery.failover.core.group.power.WaitingVms;
@@ -45,13 +47,18 @@ final class MemberStatuses {
     List<MemberStatus> of(Site site, ProtectionGroupStatus before) {
         WaitingVms waiting = PowerPolicy.waiting(observed, site);
         Indexed<MemberStatus> stored = Indexed.by(MemberStatus::name, members(before).toList());
+        ReplicaNodes replicas = new ReplicaNodes(observed.replication(), site.cluster());
         return site.members().stream()
-                .map(m -> member(site.cluster(), m, waiting, stored.with(m.name())))
+                .map(m -> member(site.cluster(), m, waiting, replicas, stored.with(m.name())))
                 .toList();
     }
 
     private MemberStatus member(
-            ClusterId site, Member member, WaitingVms waiting, List<MemberStatus> before) {
+            ClusterId site,
+            Member member,
+            WaitingVms waiting,
+            ReplicaNodes replicas,
+            List<MemberStatus> before) {
         List<VolumeStatus> old =
                 before.stream()
                         .flatMap(m -> m.volumes() == null ? Stream.of() : m.volumes().stream())
@@ -71,7 +78,7 @@ final class MemberStatuses {
         return new MemberStatus(
                 member.name(),
                 left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state,
-                left.or(() -> waiting.reason(member)).orElse(reason(member, state)),
+                left.or(() -> waiting.reason(member)).orElse(reason(member, state, replicas)),
                 volumes.isEmpty() ? null : volumes,
                 diverged.of(member.name(), oldDivergence).orElse(null));
     }
@@ -80,7 +87,7 @@ final class MemberStatuses {
         return status.virtualMachines() == null ? Stream.of() : status.virtualMachines().stream();
     }
 
-    private static @Nullable String reason(Member member, String state) {
+    private static @Nullable String reason(Member member, String state, ReplicaNodes replicas) {
         return member.takenBy()
                 .map(other -> "belongs to protection group " + other)
                 .or(
@@ -89,6 +96,12 @@ final class MemberStatuses {
                                         .filter(vm -> isUnderWay(member, vm))
                                         .map(VirtualMachineFact::printableStatus)
                                         .filter(p -> !p.equals(state)))
+                .or(
+                        () ->
+                                member.instance()
+                                        .filter(VirtualMachineInstanceFact::isRunning)
+                                        .map(VirtualMachineInstanceFact::node)
+                                        .flatMap(node -> replicas.remoteDisk(member.name(), node)))
                 .orElse(null);
     }
 
