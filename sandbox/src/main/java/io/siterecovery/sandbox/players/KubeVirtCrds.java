@@ -35,6 +35,7 @@ final class KubeVirtCrds {
                 List.of(
                         virtualMachine(),
                         instance(),
+                        plain(ResourceKind.KUBEVIRT, "kv"),
                         plain(ResourceKind.INSTANCETYPE, "vminstancetype"),
                         plain(ResourceKind.CLUSTER_INSTANCETYPE, "vmclusterinstancetype"),
                         plain(ResourceKind.LIVE_MIGRATION, "vmim"),
@@ -47,12 +48,20 @@ final class KubeVirtCrds {
                 List.of(
                         ResourceKind.VIRTUAL_MACHINE,
                         ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                        ResourceKind.KUBEVIRT,
                         ResourceKind.LIVE_MIGRATION,
                         ResourceKind.INSTANCETYPE,
                         ResourceKind.CLUSTER_INSTANCETYPE,
                         ResourceKind.PREFERENCE,
                         ResourceKind.CLUSTER_PREFERENCE,
                         ResourceKind.NETWORK_ATTACHMENT));
+        long deadline = System.nanoTime() + ESTABLISHED_WITHIN.toNanos();
+        for (KubeVirtInstallation.Part part : KubeVirtInstallation.parts()) {
+            Response answer = answer(() -> api.create(part.path(), part.object()), deadline);
+            if (!answer.ok() && !answer.conflict()) {
+                throw new IOException("cannot install KubeVirt: " + answer.message());
+            }
+        }
     }
 
     /** Those of VolumeSnapshots, which come with a storage system. */

@@ -23,22 +23,40 @@ final class NodePicker {
         this.machines = Set.copyOf(machines);
     }
 
-    /** A node that takes the VMI and can use each DRBD resource: a client, else the least used. */
+    /**
+     * A node that takes the VMI and has each DRBD resource, with or without a disk. The scheduler
+     * does not know where the replicas are, so among the nodes that the VMI prefers most, a
+     * diskless one comes first, then the least used.
+     */
     Optional<String> pick(GenericKubernetesResource vmi, List<String> resources) {
+        NodeAffinities affinity = NodeAffinities.of(vmi);
         return view.nodes.all().stream()
-                .filter(n -> machines.contains(n.getMetadata().getName()))
+                .filter(n -> machines.contains(name(n)))
                 .filter(NodePicker::isReady)
                 .filter(n -> selected(n, KubeVirt.nodeSelector(vmi)))
+                .filter(affinity::allows)
                 .filter(n -> tolerated(n, KubeVirt.tolerations(vmi)))
-                .map(n -> n.getMetadata().getName())
-                .filter(drbd::isPowered)
-                .filter(n -> resources.stream().allMatch(r -> drbd.hasDisk(n, r) || isClient(n, r)))
+                .filter(n -> drbd.isPowered(name(n)))
+                .filter(
+                        n ->
+                                resources.stream()
+                                        .allMatch(
+                                                r ->
+                                                        drbd.hasDisk(name(n), r)
+                                                                || isClient(name(n), r)))
                 .min(
-                        Comparator.comparing(
-                                        (String n) ->
-                                                resources.stream().noneMatch(r -> isClient(n, r)))
-                                .thenComparingLong(this::load)
-                                .thenComparing(n -> n));
+                        Comparator.comparingInt((Node n) -> -affinity.score(n))
+                                .thenComparing(
+                                        n ->
+                                                resources.stream()
+                                                        .noneMatch(r -> isClient(name(n), r)))
+                                .thenComparingLong(n -> load(name(n)))
+                                .thenComparing(NodePicker::name))
+                .map(NodePicker::name);
+    }
+
+    private static String name(Node node) {
+        return node.getMetadata().getName();
     }
 
     private boolean isClient(String node, String resource) {

@@ -132,6 +132,21 @@ final class Definitions {
         return vm;
     }
 
+    /** Gives a VM a preference of its own, as its user would. */
+    static void prefer(ObjectNode vm, String node) {
+        vm.withObject("/spec/template/spec/affinity/nodeAffinity")
+                .putArray("preferredDuringSchedulingIgnoredDuringExecution")
+                .addObject()
+                .put("weight", 1)
+                .putObject("preference")
+                .putArray("matchFields")
+                .addObject()
+                .put("key", "metadata.name")
+                .put("operator", "In")
+                .putArray("values")
+                .add(node);
+    }
+
     static ObjectNode object(ResourceKind kind, @Nullable String namespace, String name) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());

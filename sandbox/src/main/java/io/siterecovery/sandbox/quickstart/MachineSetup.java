@@ -100,7 +100,15 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdHosts drbd, Replicas replic
             bound.putObject("spec").put("volumeName", volumeName);
             primary.merge(ResourceKind.PERSISTENT_VOLUME_CLAIM, bound);
         }
-        primary.ensure(ResourceKind.VIRTUAL_MACHINE, Definitions.virtualMachine(machine));
+        ObjectNode vm = Definitions.virtualMachine(machine);
+        if (machine.isReplicated()) {
+            machine.layout()
+                    .map(DiskLayout::replicas)
+                    .orElse(replicas)
+                    .disklessHost(number)
+                    .ifPresent(node -> Definitions.prefer(vm, node));
+        }
+        primary.ensure(ResourceKind.VIRTUAL_MACHINE, vm);
     }
 
     private void replicate(Machine machine, int number, String resource) {

@@ -76,7 +76,7 @@ public final class QuickstartCommand implements Callable<Integer> {
                     "DRBD replica layout for one VM or for all VMs; can be repeated. One of auto,"
                             + " no-quorum, two-at-dr, tiebreaker-dr, tiebreaker-primary,"
                             + " tiebreaker-third, tiebreaker-unreachable, diskless-vm,"
-                            + " diskless-vm-no-vote, optionally followed by +protocol-a and"
+                            + " diskless-vm-no-vote, remote-access, optionally followed by +protocol-a and"
                             + " +suspend-io (default: auto, a tie-breaker at either site)")
     private List<String> layouts = new ArrayList<>();
 

@@ -7,6 +7,7 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The placement of a disk's replicas. All placements have a disk at each site. */
@@ -23,6 +24,8 @@ public enum Replicas {
     DISKLESS_VM("diskless-vm"),
     /** The same with {@code tiebreaker no} on the VM's node. */
     DISKLESS_VM_WITHOUT_VOTE("diskless-vm-no-vote"),
+    /** No quorum, and a VM can run on any node, as with the class {@code two-sites}. */
+    REMOTE_ACCESS("remote-access"),
     /** A tie-breaker that never connects. */
     UNREACHABLE_TIE_BREAKER("tiebreaker-unreachable");
 
@@ -61,7 +64,7 @@ public enum Replicas {
                         : List.of(nodeOf(Role.PRIMARY, number), nodeOf(Role.DR, number));
         List<String> tieBreakers =
                 switch (this) {
-                    case ONE_EACH, WITH_TIE_BREAKER, TWO_AT_DR -> List.of();
+                    case ONE_EACH, WITH_TIE_BREAKER, TWO_AT_DR, REMOTE_ACCESS -> List.of();
                     case TIE_BREAKER_AT_DR -> List.of(nodeOf(Role.DR, number + 1));
                     case TIE_BREAKER_AT_PRIMARY -> List.of(nodeOf(Role.PRIMARY, number + 1));
                     case TIE_BREAKER_AT_THIRD_SITE, DISKLESS_VM, DISKLESS_VM_WITHOUT_VOTE ->
@@ -69,9 +72,14 @@ public enum Replicas {
                     case UNREACHABLE_TIE_BREAKER -> List.of(UNREACHABLE_NODE);
                 };
         List<Client> clients =
-                this == DISKLESS_VM || this == DISKLESS_VM_WITHOUT_VOTE
-                        ? List.of(new Client(nodeOf(Role.PRIMARY, number + 1), this == DISKLESS_VM))
-                        : List.of();
+                this == REMOTE_ACCESS
+                        ? NODES.stream()
+                                .filter(node -> !disks.contains(node))
+                                .map(node -> new Client(node, true))
+                                .toList()
+                        : disklessHost(number).stream()
+                                .map(node -> new Client(node, this == DISKLESS_VM))
+                                .toList();
         var definition =
                 new ResourceDefinition(
                         resource,
@@ -85,8 +93,15 @@ public enum Replicas {
                 : definition;
     }
 
+    /** The node without a replica on which the VM is meant to run. */
+    Optional<String> disklessHost(int number) {
+        return this == DISKLESS_VM || this == DISKLESS_VM_WITHOUT_VOTE
+                ? Optional.of(nodeOf(Role.PRIMARY, number + 1))
+                : Optional.empty();
+    }
+
     Quorum quorum() {
-        return this == ONE_EACH ? Quorum.OFF : Quorum.MAJORITY;
+        return this == ONE_EACH || this == REMOTE_ACCESS ? Quorum.OFF : Quorum.MAJORITY;
     }
 
     /** A disk with one replica, at the primary site. */
