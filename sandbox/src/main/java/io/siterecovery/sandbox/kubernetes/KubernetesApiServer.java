@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.sandbox.kubernetes.admission.AdmissionWebhook;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
 import io.siterecovery.sandbox.kubernetes.auth.CertificateAuthority;
 import io.siterecovery.sandbox.kubernetes.auth.User;
@@ -160,6 +161,11 @@ public final class KubernetesApiServer implements AutoCloseable {
      */
     public void serve(String path, ProxiedService service) {
         cluster.serve(List.of(path.split("/")), service);
+    }
+
+    /** Lets kubelets serve the logs of pods. */
+    public void serveLogs(PodLogs kubelets) {
+        cluster.serveLogs(kubelets);
     }
 
     /** Lets a webhook review all creates and updates, in place of the previous one. */

@@ -23,6 +23,8 @@ final class ClusterView implements AutoCloseable {
 
         void launcherPod(Pod pod);
 
+        void otherPod(Pod pod);
+
         void claim(PersistentVolumeClaim claim);
 
         void volume(PersistentVolume volume);
@@ -43,6 +45,7 @@ final class ClusterView implements AutoCloseable {
     final InformerCache<GenericKubernetesResource> vms;
     final InformerCache<GenericKubernetesResource> vmis;
     final InformerCache<Pod> pods;
+    final InformerCache<Pod> otherPods;
     final InformerCache<PersistentVolumeClaim> claims;
     final InformerCache<PersistentVolume> volumes;
     final InformerCache<VolumeAttachment> attachments;
@@ -74,6 +77,14 @@ final class ClusterView implements AutoCloseable {
                                         .runnableInformer(0),
                         changes::launcherPod,
                         ClusterView::tags);
+        otherPods =
+                new InformerCache<>(
+                        () ->
+                                client.pods()
+                                        .inAnyNamespace()
+                                        .withoutLabel(KubeVirt.LAUNCHER_LABEL, KubeVirt.LAUNCHER)
+                                        .runnableInformer(0),
+                        changes::otherPod);
         claims =
                 new InformerCache<>(
                         () -> client.persistentVolumeClaims().inAnyNamespace().runnableInformer(0),
@@ -151,6 +162,7 @@ final class ClusterView implements AutoCloseable {
     }
 
     private Stream<InformerCache<?>> all() {
-        return Stream.of(vms, vmis, pods, claims, volumes, attachments, nodes, jobs, services);
+        return Stream.of(
+                vms, vmis, pods, otherPods, claims, volumes, attachments, nodes, jobs, services);
     }
 }

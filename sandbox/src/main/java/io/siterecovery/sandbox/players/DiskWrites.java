@@ -19,6 +19,8 @@ public final class DiskWrites implements WriteLog {
 
     private record Guest(Set<String> disks, long since, Object site) {}
 
+    final BootDisks bootDisks = new BootDisks();
+
     private final Map<String, Guest> guests = new HashMap<>();
     private final Map<String, Long> written = new HashMap<>();
     private final Map<String, Long> content = new HashMap<>();
@@ -62,12 +64,14 @@ public final class DiskWrites implements WriteLog {
     synchronized void merge(String from, String to) {
         List.copyOf(guests.keySet()).forEach(this::account);
         content.merge(to, content.getOrDefault(from, 0L), Math::max);
+        bootDisks.merge(from, to);
     }
 
     /** Copies the content of a disk to another one. */
     synchronized void copy(String from, String to) {
         List.copyOf(guests.keySet()).forEach(this::account);
         content.put(to, content.getOrDefault(from, 0L));
+        bootDisks.copy(from, to);
     }
 
     @Override

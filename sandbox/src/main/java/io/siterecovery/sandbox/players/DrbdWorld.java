@@ -422,6 +422,13 @@ public final class DrbdWorld implements DrbdHosts {
         }
     }
 
+    /** Whether a guest's write on this node gets an error, instead of completing or waiting. */
+    boolean failsWrites(String node, String resource) {
+        synchronized (kernels) {
+            return kernels.on(node, resource).filter(r -> !r.quorum && !r.frozen()).isPresent();
+        }
+    }
+
     @Override
     public boolean isFrozen(String node, String resource) {
         return admin.inspect(node, resource, r -> Optional.of(r.frozen())).orElse(false);

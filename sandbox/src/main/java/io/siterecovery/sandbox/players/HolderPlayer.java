@@ -35,7 +35,7 @@ final class HolderPlayer {
     /** By the pod's UID. */
     private final Map<String, Started> started = new ConcurrentHashMap<>();
 
-    /** The volumes of metadata PVCs, which are deleted with them, by the path of the PVC. */
+    /** The volumes that are deleted with their PVCs, by the path of the PVC. */
     private final Map<String, String> provisioned = new HashMap<>();
 
     private volatile boolean full;
@@ -212,9 +212,9 @@ final class HolderPlayer {
                 claim.at("/spec/volumeMode").asText(),
                 claim.at("/spec/storageClassName").asText(),
                 Map.of("driver", DrbdOperator.PLAIN_DRIVER, "volumeHandle", volume));
-        if (claim.at("/metadata/labels").has(Placement.RESOURCE)) {
-            provisioned.put(in(claim, "persistentvolumeclaims/" + name), volume);
-        }
+        Map<String, ?> policy = Map.of("spec", Map.of("persistentVolumeReclaimPolicy", "Delete"));
+        ClusterApi.await(site.api().merge("/api/v1/persistentvolumes/" + volume, policy));
+        provisioned.put(in(claim, "persistentvolumeclaims/" + name), volume);
     }
 
     private static Map<String, ?> noSpace(JsonNode claim, String name) {

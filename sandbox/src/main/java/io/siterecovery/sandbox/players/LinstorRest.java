@@ -284,6 +284,7 @@ public final class LinstorRest implements ProxiedService {
                 String name = order.path("name").asText();
                 List<String> nodes =
                         order.path("nodes").valueStream().map(JsonNode::asText).toList();
+                drbd.writes().bootDisks.copy(DrbdOperator.contentOf(resource), key(resource, name));
                 snapshots.put(
                         key(resource, name),
                         new Snapshot(
@@ -423,6 +424,7 @@ public final class LinstorRest implements ProxiedService {
         if (!Set.copyOf(from.nodes()).containsAll(nodes)) {
             return refused(404, 315, "Snapshot not found on node");
         }
+        drbd.writes().bootDisks.copy(key, DrbdOperator.contentOf(copy));
         drbd.resources()
                 .create(
                         new ResourceDefinition(

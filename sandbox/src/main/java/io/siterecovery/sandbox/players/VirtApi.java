@@ -34,6 +34,10 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
                     "the server is currently unable to handle the request");
         }
         List<String> path = request.path();
+        if (path.equals(List.of("version"))) {
+            return new Response(
+                    200, JsonNodeFactory.instance.objectNode().put("gitVersion", "v1.9.0-sandbox"));
+        }
         if (!request.method().equals("PUT")
                 || path.size() != 5
                 || !path.get(2).equals("virtualmachines")) {

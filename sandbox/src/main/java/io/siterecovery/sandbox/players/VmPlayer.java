@@ -67,6 +67,7 @@ final class VmPlayer implements WorkQueue.Work {
             List<String> machines,
             VolumeBinder binder,
             VmProblems problems,
+            GuestConsoles consoles,
             Later later) {
         this.api = api;
         this.view = view;
@@ -75,7 +76,7 @@ final class VmPlayer implements WorkQueue.Work {
         this.picker = new NodePicker(view, drbd, machines);
         this.binder = binder;
         this.hosts = new DeadHosts(view, drbd);
-        this.attacher = new VolumeAttacher(api, view, drbd, hosts);
+        this.attacher = new VolumeAttacher(api, view, drbd, hosts, consoles);
         this.launcher = new PodLauncher(api, view, hosts);
         this.problems = problems;
         this.instances = new VmInstances(api, view);
@@ -216,6 +217,8 @@ final class VmPlayer implements WorkQueue.Work {
             return false;
         }
         attacher.used(key, disks, node);
+        launcher.podOf(key, vmi)
+                .ifPresent(p -> attacher.boot(key, p.getMetadata().getName(), disks, node));
         List<CompletableFuture<Boolean>> writes =
                 new ArrayList<>(attacher.markAttached(disks, node));
         launcher.podOf(key, vmi).ifPresent(p -> writes.add(launcher.markRunning(p)));
@@ -351,7 +354,7 @@ final class VmPlayer implements WorkQueue.Work {
     /** Ends the guest if DRBD lets it. Otherwise the next change of a resource repeats this. */
     private boolean staysFrozen(VmKey key) {
         waiting.add(key);
-        boolean ended = attacher.closeAll(key);
+        boolean ended = attacher.closeAll(key, !launcher.isKilled(key));
         if (ended) {
             waiting.remove(key);
         }

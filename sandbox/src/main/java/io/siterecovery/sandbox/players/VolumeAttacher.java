@@ -30,6 +30,7 @@ final class VolumeAttacher {
     private final ClusterView view;
     private final DrbdHosts drbd;
     private final DeadHosts hosts;
+    private final GuestConsoles consoles;
 
     /**
      * The devices that were opened for each VM, because an attachment may be deleted under a
@@ -37,7 +38,13 @@ final class VolumeAttacher {
      */
     private final Map<VmKey, Set<Opened>> opened = new ConcurrentHashMap<>();
 
-    VolumeAttacher(ClusterApi api, ClusterView view, DrbdHosts drbd, DeadHosts hosts) {
+    VolumeAttacher(
+            ClusterApi api,
+            ClusterView view,
+            DrbdHosts drbd,
+            DeadHosts hosts,
+            GuestConsoles consoles) {
+        this.consoles = consoles;
         this.api = api;
         this.view = view;
         this.drbd = drbd;
@@ -123,6 +130,18 @@ final class VolumeAttacher {
                         this);
     }
 
+    /** The guest boots from the first of its open disks. */
+    void boot(VmKey vm, String pod, List<Disk> disks, String node) {
+        for (Disk disk : disks.subList(0, Math.min(1, disks.size()))) {
+            consoles.boot(
+                    vm,
+                    pod,
+                    node,
+                    DrbdOperator.contentOf(disk.volume(), drbd.siteOf(node).orElse("")),
+                    Disk.drbd(disk.volume()).map(DrbdVolume::resource).filter(drbd::exists));
+        }
+    }
+
     /** The calls that mark the volumes as attached; none if they already are. */
     List<CompletableFuture<Boolean>> markAttached(List<Disk> disks, String node) {
         return disks.stream()
@@ -153,13 +172,15 @@ final class VolumeAttacher {
     /**
      * Ends the guest, so that nothing of this VM can write in this cluster any more.
      *
+     * @param graceful false if the guest is killed
      * @return false if the guest cannot end, because DRBD blocks its I/O
      */
-    boolean closeAll(VmKey vm) {
+    boolean closeAll(VmKey vm, boolean graceful) {
         if (opened.getOrDefault(vm, Set.of()).stream()
                 .anyMatch(device -> drbd.isFrozen(device.node(), device.volume().resource()))) {
             return false;
         }
+        consoles.stop(vm, graceful);
         drbd.writes().closed(vm.toString(), this);
         Set<Opened> mine = opened.remove(vm);
         if (mine != null) {

@@ -62,6 +62,8 @@ public final class WorkloadPlayers implements AutoCloseable {
     private final WorkQueue nodes;
     private final WorkQueue jobs;
     private final WorkQueue endpoints;
+    private final WorkQueue fills;
+    private final GuestConsoles consoles;
     private final JobPlayer jobPlayer;
     private final QuorumTaints taints;
     private final DrbdHosts.Listener hardware = new Hardware();
@@ -81,7 +83,18 @@ public final class WorkloadPlayers implements AutoCloseable {
         view = new ClusterView(api.client(), new Changes());
         var binder = new VolumeBinder(api, view);
         var problems = new VmProblems(api, this::status);
-        vmPlayer = new VmPlayer(api, view, drbd, delays, machines, binder, problems, this::later);
+        consoles = new GuestConsoles(drbd);
+        vmPlayer =
+                new VmPlayer(
+                        api, view, drbd, delays, machines, binder, problems, consoles, this::later);
+        fills =
+                new WorkQueue(
+                        "fills",
+                        2,
+                        timer,
+                        drbd instanceof DrbdWorld model
+                                ? new FillPodPlayer(site, this.machines, api, view, model, binder)
+                                : _ -> true);
         vms = new WorkQueue("vms", VMS_AT_ONCE, timer, this::lookAtVm);
         statuses = new WorkQueue("statuses", 4, timer, new VmStatusPlayer(api, view, problems));
         storage = new WorkQueue("storage", 4, timer, new StorageWork(binder));
@@ -119,10 +132,14 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
     }
 
-    /** Simulates virt-api behind an embedded API server: KubeVirt's subresources and webhooks. */
+    /**
+     * Simulates virt-api behind an embedded API server: KubeVirt's subresources and webhooks. Also
+     * serves the guests' console logs.
+     */
     public void serveVirtApi(KubernetesApiServer server) {
         BooleanSupplier isUp = () -> System.nanoTime() - virtApiFrom >= 0;
         server.serve("apis/subresources.kubevirt.io/v1", new VirtApi(api, isUp));
+        server.serveLogs(consoles);
         server.admitBy(new VirtWebhooks(isUp));
     }
 
@@ -144,7 +161,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     public void close() {
         drbd.removeListener(hardware);
         timer.shutdownNow();
-        List.of(vms, statuses, storage, nodes, jobs, endpoints).forEach(WorkQueue::close);
+        List.of(vms, statuses, storage, nodes, jobs, endpoints, fills).forEach(WorkQueue::close);
         jobPlayer.close();
         view.close();
         api.close();
@@ -157,12 +174,13 @@ public final class WorkloadPlayers implements AutoCloseable {
                 view.start()
                         .thenRun(
                                 () -> {
-                                    List.of(vms, statuses, storage, nodes, jobs, endpoints)
+                                    List.of(vms, statuses, storage, nodes, jobs, endpoints, fills)
                                             .forEach(WorkQueue::open);
                                     log.atInfo()
                                             .addKeyValue("site", site)
                                             .log("simulators started");
                                 });
+        every(1, consoles::tick);
         every(PROBE_SECONDS, this::probe);
         every(FULL_PASS_SECONDS, this::fullPass);
         every(QuorumTaints.EVERY_SECONDS, taints::reconcile);
@@ -276,6 +294,11 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
 
         @Override
+        public void otherPod(Pod pod) {
+            fills.add(pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName());
+        }
+
+        @Override
         public void claim(PersistentVolumeClaim claim) {
             storage.add(
                     "claim "
@@ -350,7 +373,11 @@ public final class WorkloadPlayers implements AutoCloseable {
             String name = key.substring(key.indexOf(' ') + 1);
             if (key.startsWith("volume ")) {
                 Optional<PersistentVolume> volume = view.volumes.get(null, name);
-                return volume.isEmpty() || binder.reconcileVolume(volume.get());
+                return volume.isEmpty()
+                        || (binder.reconcileVolume(volume.get())
+                                && (!(drbd instanceof DrbdWorld model)
+                                        || new Provisioner(api, view, model)
+                                                .reclaim(volume.get())));
             }
             VmKey claim = VmKey.parse(name);
             Optional<PersistentVolumeClaim> found =

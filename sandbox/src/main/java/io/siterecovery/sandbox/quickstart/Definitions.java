@@ -160,7 +160,7 @@ final class Definitions {
     private static ObjectNode storageClass(String name) {
         return object(ResourceKind.STORAGE_CLASS, null, name)
                 .put("provisioner", DRIVER)
-                .put("reclaimPolicy", "Retain")
+                .put("reclaimPolicy", "Delete")
                 .put("volumeBindingMode", "WaitForFirstConsumer")
                 .put("allowVolumeExpansion", true);
     }

@@ -25,6 +25,7 @@ public final class BootstrapRoles {
                     "persistentvolumeclaims",
                     "persistentvolumeclaims/status",
                     "pods",
+                    "pods/log",
                     "pods/status",
                     "serviceaccounts",
                     "services");

@@ -240,6 +240,8 @@ public final class Listener extends VerticleBase {
                 body.warnings().forEach(text -> response.headers().add("Warning", warning(text)));
                 response.end(body.bytes());
             }
+            case Reply.Following following ->
+                    new LogStream(vertx, following.log(), response).open();
             case Reply.Stream stream ->
                     new WatchStream(vertx, context, stream.watch(), response, faults, streams)
                             .open(cluster);

@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.kubernetes.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -15,6 +16,9 @@ sealed interface Reply {
 
     /** A stream of watch events, open until either side ends it. */
     record Stream(WatchRequest watch) implements Reply {}
+
+    /** The log of a container, open until either side ends it. */
+    record Following(PodLogs.Log log) implements Reply {}
 
     static Reply json(int code, JsonNode node) {
         return json(code, node, List.of());

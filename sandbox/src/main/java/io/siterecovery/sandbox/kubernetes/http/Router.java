@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.sandbox.kubernetes.api.ApiError;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
 import io.siterecovery.sandbox.kubernetes.api.FieldError;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
 import io.siterecovery.sandbox.kubernetes.auth.AccessRequest;
 import io.siterecovery.sandbox.kubernetes.auth.AccessReviews;
@@ -170,6 +171,14 @@ final class Router {
                 && resource.table().equals("pods")
                 && request.method().equals("POST")) {
             return bind(call, Json.text(Bodies.object(request), "target", "name"));
+        }
+        if (info.subresource().equals("log")
+                && resource.table().equals("pods")
+                && request.method().equals("GET")) {
+            cluster.reader().get(call);
+            PodLogs.Log log =
+                    cluster.logs().of(info.namespace(), info.name(), request.param("container"));
+            return request.flag("follow") ? new Reply.Following(log) : Reply.text(log.text());
         }
         if (!info.subresource().isEmpty()
                 && !(info.subresource().equals("status") && resource.statusSubresource())) {

@@ -5,7 +5,9 @@ import io.siterecovery.sandbox.kubernetes.admission.AdmissionWebhook;
 import io.siterecovery.sandbox.kubernetes.admission.MutatingPolicies;
 import io.siterecovery.sandbox.kubernetes.admission.ValidatingPolicies;
 import io.siterecovery.sandbox.kubernetes.api.ApiCatalog;
+import io.siterecovery.sandbox.kubernetes.api.ApiError;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
 import io.siterecovery.sandbox.kubernetes.auth.BootstrapRoles;
 import io.siterecovery.sandbox.kubernetes.auth.RoleAuthorizer;
@@ -40,6 +42,10 @@ public final class Cluster {
     private final Map<List<String>, ProxiedService> services = new ConcurrentHashMap<>();
 
     private volatile AdmissionWebhook webhook = _ -> {};
+    private volatile PodLogs logs =
+            (_, _, _) -> {
+                throw ApiError.noSuchPath();
+            };
 
     public Cluster() {
         customResources = new CustomResources(store);
@@ -94,6 +100,14 @@ public final class Cluster {
     /** Replaces the cluster's only webhook. */
     public void admitBy(AdmissionWebhook next) {
         webhook = next;
+    }
+
+    public void serveLogs(PodLogs kubelets) {
+        logs = kubelets;
+    }
+
+    public PodLogs logs() {
+        return logs;
     }
 
     AdmissionWebhook webhook() {

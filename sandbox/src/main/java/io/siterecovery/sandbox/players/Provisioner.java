@@ -1,0 +1,138 @@
+package io.siterecovery.sandbox.players;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
+import io.siterecovery.sandbox.players.ResourceDefinition.Options;
+import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
+import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Simulates the CSI provisioners of one cluster: creates a volume as its storage class says, and
+ * deletes such a volume after its PVC if the reclaim policy is {@code Delete}.
+ */
+record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
+
+    private static final String VOLUMES = "/api/v1/persistentvolumes";
+
+    /** Real provisioners set this attribute too. Volumes that tests create by hand lack it. */
+    private static final String IDENTITY = "storage.kubernetes.io/csiProvisionerIdentity";
+
+    /** Creates the PVC's volume, if its class exists. The binder does the rest. */
+    void provision(PersistentVolumeClaim claim, String node)
+            throws IOException, InterruptedException {
+        String path = "/apis/storage.k8s.io/v1/storageclasses/";
+        Response found = ClusterApi.await(api.get(path + claim.getSpec().getStorageClassName()));
+        if (!found.ok()) {
+            return;
+        }
+        StorageClass storageClass = api.read(found, StorageClass.class);
+        String name = "pvc-" + claim.getMetadata().getUid();
+        Quantity size = claim.getSpec().getResources().getRequests().get("storage");
+        if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
+            drbd.create(
+                    resource(
+                            name, Quantity.getAmountInBytes(size).longValue(), storageClass, node));
+            drbd.linstor()
+                    .createdFor(
+                            name,
+                            claim.getMetadata().getNamespace(),
+                            claim.getMetadata().getName());
+        }
+        Response created = ClusterApi.await(api.create(VOLUMES, volume(name, claim, storageClass)));
+        if (created.ok()) {
+            view.volumes.wrote(api.read(created, PersistentVolume.class));
+        }
+    }
+
+    /** The first replica is on the consumer's node, and the others at the other site. */
+    private ResourceDefinition resource(
+            String name, long bytes, StorageClass storageClass, String node) {
+        List<String> others =
+                drbd.nodes().stream()
+                        .filter(other -> !drbd.siteOf(other).equals(drbd.siteOf(node)))
+                        .filter(drbd::hasModule)
+                        .sorted(Comparator.comparingLong(other -> -nodesAtSiteOf(other)))
+                        .toList();
+        int count = Integer.parseInt(parameter(storageClass, "placementcount").orElse("1"));
+        var ordered =
+                new ResourceDefinition(
+                        name,
+                        List.of(bytes),
+                        Stream.concat(Stream.of(node), others.stream()).limit(count).toList(),
+                        List.of(),
+                        new Options(Protocol.C, Quorum.OFF));
+        return parameter(storageClass, "resource/quorum").filter("off"::equals).isPresent()
+                ? ordered
+                : LinstorController.complete(ordered, others.reversed(), 0);
+    }
+
+    /** A site with a single node only breaks ties. */
+    private long nodesAtSiteOf(String node) {
+        return drbd.nodes().stream().filter(n -> drbd.siteOf(n).equals(drbd.siteOf(node))).count();
+    }
+
+    private static Optional<String> parameter(StorageClass storageClass, String ending) {
+        return storageClass.getParameters().entrySet().stream()
+                .filter(one -> one.getKey().toLowerCase(Locale.ROOT).endsWith(ending))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    private static PersistentVolume volume(
+            String name, PersistentVolumeClaim claim, StorageClass storageClass) {
+        return new PersistentVolumeBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .addToAnnotations("pv.kubernetes.io/provisioned-by", storageClass.getProvisioner())
+                .endMetadata()
+                .withNewSpec()
+                .withStorageClassName(storageClass.getMetadata().getName())
+                .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
+                .withVolumeMode(claim.getSpec().getVolumeMode())
+                .withAccessModes(claim.getSpec().getAccessModes())
+                .withCapacity(claim.getSpec().getResources().getRequests())
+                .withNewCsi()
+                .withDriver(storageClass.getProvisioner())
+                .withVolumeHandle(name)
+                .addToVolumeAttributes(IDENTITY, "sandbox")
+                .endCsi()
+                .withNewClaimRef()
+                .withNamespace(claim.getMetadata().getNamespace())
+                .withName(claim.getMetadata().getName())
+                .withUid(claim.getMetadata().getUid())
+                .endClaimRef()
+                .endSpec()
+                .build();
+    }
+
+    /** Deletes a released volume with its data, at all sites. False while it is in use. */
+    boolean reclaim(PersistentVolume volume) throws IOException, InterruptedException {
+        var spec = volume.getSpec();
+        if (spec.getCsi() == null
+                || !spec.getCsi().getVolumeAttributes().containsKey(IDENTITY)
+                || !"Delete".equals(spec.getPersistentVolumeReclaimPolicy())
+                || volume.getStatus() == null
+                || !"Released".equals(volume.getStatus().getPhase())) {
+            return true;
+        }
+        try {
+            Disk.drbd(volume).ifPresent(below -> drbd.delete(below.resource()));
+        } catch (IllegalStateException open) {
+            return false;
+        }
+        String path = VOLUMES + "/" + volume.getMetadata().getName();
+        Response answer = ClusterApi.await(api.delete(path, volume.getMetadata().getUid()));
+        return answer.ok() || answer.missing();
+    }
+}
