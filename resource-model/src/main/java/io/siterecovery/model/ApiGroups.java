@@ -214,6 +214,12 @@ public final class ApiGroups {
      */
     public static final String SUSPENDED = PREFIX + "suspended";
 
+    /**
+     * Begins the names of the groups of {@code pgctl deployment verify}. Such a name is used once,
+     * so nothing is remembered about the group after it is deleted.
+     */
+    public static final String VERIFY_PREFIX = "site-recovery-verify-";
+
     public static final String FINALIZER = PREFIX + "protected";
 
     /** Name of the ConfigMap that lists, per namespace, the VMs that may not start there. */

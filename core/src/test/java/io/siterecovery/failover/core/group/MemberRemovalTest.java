@@ -27,6 +27,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Replication;
@@ -57,6 +58,7 @@ class MemberRemovalTest {
     private boolean fenced = true;
     private Set<String> fencedAndGone = Set.of();
     private boolean forGood;
+    private GroupId id = GROUP;
 
     @Test
     void cleanup_removes_copies_then_the_vm_then_the_token_then_the_fence_then_the_ownership() {
@@ -164,6 +166,14 @@ class MemberRemovalTest {
         assertThat(ownership.epoch()).isGreaterThan(before.epoch());
         assertThat(steps()).isEmpty();
         forGood = true;
+        assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
+    }
+
+    @Test
+    void nothing_is_kept_of_the_group_of_a_verification() {
+        leaving = false;
+        grantedWhileTheSourceWasLost();
+        id = new GroupId(GROUP.namespace(), "site-recovery-verify-x7k2mq");
         assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
     }
 
@@ -321,7 +331,7 @@ class MemberRemovalTest {
                         NOW,
                         "prod",
                         "us",
-                        GROUP,
+                        id,
                         true,
                         Optional.empty(),
                         Optional.of(new ObservedOwnership("o", "1", ownership)),

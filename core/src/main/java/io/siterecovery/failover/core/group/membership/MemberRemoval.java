@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -225,7 +226,8 @@ public final class MemberRemoval {
                         && observed.removedVms().isEmpty()
                         && group.sites().stream().allMatch(s -> s.copy().isEmpty());
         if (over && !(ownership.ownership().owner() instanceof Owner.Moving)) {
-            end(ownership, observed.deploymentRemoved()).ifPresent(steps::add);
+            boolean usedOnce = group.group().name().startsWith(ApiGroups.VERIFY_PREFIX);
+            end(ownership, observed.deploymentRemoved() || usedOnce).ifPresent(steps::add);
         }
         return new Decision(List.copyOf(steps), Optional.empty());
     }
