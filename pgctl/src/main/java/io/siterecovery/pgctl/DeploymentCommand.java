@@ -28,12 +28,13 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code pgctl deployment}: manages deployments through the onboarding API. */
 @Command(
         name = "deployment",
-        description = "Create, inspect and delete deployments.",
+        description = "Create, inspect, verify and delete deployments.",
         subcommands = {
             DeploymentCommand.Create.class,
             DeploymentCommand.Lister.class,
             DeploymentCommand.Get.class,
             DeploymentCommand.Preflight.class,
+            VerifyCommand.class,
             ReplaceCredentialCommand.class,
             ReplaceSiteCommand.class,
             DeploymentCommand.Delete.class
@@ -43,7 +44,7 @@ final class DeploymentCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new UsageError(
-                "a subcommand is required: create, list, get, preflight, replace-credential, replace-site or delete");
+                "a subcommand is required: create, list, get, preflight, verify, replace-credential, replace-site or delete");
     }
 
     /** A cluster argument: {@code <name>=<kubeconfig>}. */

@@ -17,13 +17,23 @@ final class DocumentOption {
 
     /** Prints the document if {@code -o} asks for it, and otherwise the lines. */
     void print(Terminal terminal, JsonNode document, List<String> lines) {
-        if (format.kind() == OutputFormat.Kind.NAME) {
-            throw new UsageError("-o name is not supported here. Use -o json or -o yaml");
-        }
+        validate();
         if (format.raw()) {
             terminal.document(format.of(List.of(document), true));
         } else {
             lines.forEach(terminal::println);
+        }
+    }
+
+    /** Where to print progress, so that standard output has only the document. */
+    Terminal progress(Terminal terminal) {
+        validate();
+        return format.raw() ? terminal.onStandardError() : terminal;
+    }
+
+    private void validate() {
+        if (format.kind() == OutputFormat.Kind.NAME) {
+            throw new UsageError("-o name is not supported here. Use -o json or -o yaml");
         }
     }
 }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         })
 final class ProtectCommand implements Callable<Integer> {
 
-    private static final String MODEL = "drbd-operator";
+    static final String MODEL = "drbd-operator";
 
     @Parameters(index = "0", paramLabel = "VM", description = "Name of the VM.")
     private String vm = "";
@@ -133,11 +133,15 @@ final class ProtectCommand implements Callable<Integer> {
         manifest.put("apiVersion", ResourceKind.PROTECTION_REQUEST.apiVersion());
         manifest.put("kind", ResourceKind.PROTECTION_REQUEST.kind());
         manifest.putObject("metadata").put("name", name);
-        manifest.putObject("spec")
+        return manifest.set("spec", spec(vm, namespace, zone));
+    }
+
+    static ObjectNode spec(String vm, String namespace, Zone zone) {
+        return JsonNodeFactory.instance
+                .objectNode()
                 .put("vmName", vm)
                 .put("vmNamespace", namespace)
                 .put("sourceCluster", zone.primary());
-        return manifest;
     }
 
     private static boolean isFinished(JsonNode status) {

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import picocli.CommandLine.Option;
         name = "version",
         description = "Print the versions of pgctl, the control plane and each cluster.")
 final class VersionCommand implements Callable<Integer> {
+
+    static final String CLIENT = Pgctl.VERSION.replaceFirst("^pgctl ", "");
 
     private static final String CONTROL_PLANES =
             "/apis/apps/v1/deployments?labelSelector=app.kubernetes.io/name%3Dcontrol-plane,app.kubernetes.io/part-of%3Dsite-recovery";
@@ -42,7 +45,7 @@ final class VersionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ObjectNode report = ResourceJson.mapper().createObjectNode();
-        report.put("clientVersion", Pgctl.VERSION.replaceFirst("^pgctl ", ""));
+        report.put("clientVersion", CLIENT);
         List<Failure> failures = new ArrayList<>();
         try {
             clusters.useShortTimeout();
@@ -79,17 +82,16 @@ final class VersionCommand implements Callable<Integer> {
     private static void addVersions(Site site, ObjectNode report) {
         String kubernetes = site.api().get("/version").path("gitVersion").asText();
         report.withObject("/kubernetesVersions").put(site.name(), kubernetes);
-        String controlPlane = site.role() == Site.Role.PRIMARY ? "" : controlPlane(site);
+        String controlPlane = site.role() == Site.Role.PRIMARY ? "" : controlPlane(site.api());
         if (!controlPlane.isEmpty()) {
             report.put("controlPlaneVersion", controlPlane);
         }
     }
 
     /** The version that the chart installed; empty if the user may not list Deployments. */
-    private static String controlPlane(Site site) {
+    static String controlPlane(ApiServer api) {
         try {
-            return site.api()
-                    .get(CONTROL_PLANES)
+            return api.get(CONTROL_PLANES)
                     .path("items")
                     .valueStream()
                     .map(one -> one.at("/metadata/labels/app.kubernetes.io~1version").asText())

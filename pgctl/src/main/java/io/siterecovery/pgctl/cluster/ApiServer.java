@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiServer {
 
+    /** Ends the message of a 403. */
+    public static final String ROLE_HINT =
+            ". Ask an administrator for one of the roles in deploy/rbac-people.yaml";
+
     private static final String JSON = "application/json";
     private static final String METADATA_ONLY =
             JSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + JSON;
@@ -307,10 +311,7 @@ public final class ApiServer {
             case 403 ->
                     new Failure(
                             Failure.Kind.FORBIDDEN,
-                            name
-                                    + ": permission denied: "
-                                    + serverMessage
-                                    + ". Ask an administrator for one of the roles in deploy/rbac-people.yaml");
+                            name + ": permission denied: " + serverMessage + ROLE_HINT);
             case 404 ->
                     new Failure(
                             Failure.Kind.NOT_FOUND,

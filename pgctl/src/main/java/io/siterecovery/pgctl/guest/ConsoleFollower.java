@@ -74,7 +74,9 @@ public final class ConsoleFollower implements AutoCloseable {
             try {
                 read();
             } catch (Failure e) {
-                closed |= e.kind() == Failure.Kind.NOT_FOUND && isGone();
+                if (e.kind() == Failure.Kind.NOT_FOUND && isGone()) {
+                    close();
+                }
                 problem = e.sentence();
             } catch (IOException e) {
                 problem = "the connection to " + api.name() + " was lost";

@@ -63,6 +63,11 @@ public final class Terminal {
         return new Terminal(out, errors, null, false, false, Integer.MAX_VALUE);
     }
 
+    /** Plain output that goes to standard error. */
+    public Terminal onStandardError() {
+        return plain(errors, errors);
+    }
+
     private static PrintStream stream(FileDescriptor descriptor) {
         return new PrintStream(new FileOutputStream(descriptor), true, StandardCharsets.UTF_8);
     }

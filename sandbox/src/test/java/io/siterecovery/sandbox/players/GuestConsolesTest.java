@@ -27,7 +27,11 @@ class GuestConsolesTest {
         world.addNode("one", "alpha");
         world.addNode("two", "bravo");
         world.resources()
-                .create("r0", 64L << 20, List.of("alpha", "bravo"), new Options(Protocol.C, Quorum.OFF));
+                .create(
+                        "r0",
+                        64L << 20,
+                        List.of("alpha", "bravo"),
+                        new Options(Protocol.C, Quorum.OFF));
         world.writes().bootDisks.store(DISK, new Content("\nSite Recovery test guest\n", 7));
     }
 

@@ -28,16 +28,27 @@ final class PgctlPrompt {
         }
     }
 
-    /** Types a command line, without the name of the program. */
-    Kubectl.Answer type(String words) {
+    /** Uses another credential for a cluster from now on. */
+    void logIn(String cluster, String kubeconfig) throws IOException {
+        Files.writeString(home.resolve(cluster + ".kubeconfig"), kubeconfig);
+    }
+
+    /** Starts a command line, without the name of the program. */
+    Process start(String words) throws IOException {
         // The launcher has a class cache, which a JVM on the class path of the tests cannot have.
         List<String> command = new ArrayList<>(List.of("../bin/pgctl"));
         command.addAll(List.of(words.split(" ", -1)));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("PGCTL_HOME", home.toString());
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    /** Types a command line, without the name of the program. */
+    Kubectl.Answer type(String words) {
         try {
-            Process process = builder.start();
-            process.getOutputStream().close();
+            Process process = start(words);
             String text =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new Kubectl.Answer(process.waitFor(), text);
