@@ -60,8 +60,9 @@ spec:
             limits: {memory: {{ .Values.memory }}}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
-            # drbdmeta's lock files and notes.
+            # drbdmeta's lock files and notes. Recent versions of drbd-utils keep their locks in /run/drbd.
             - {name: lock, mountPath: /run/lock}
+            - {name: lock, mountPath: /run/drbd}
             - {name: notes, mountPath: /var/lib/drbd}
             - {name: dev, mountPath: /dev}
             # At the same path as on the host, because the kubelet's links are absolute.

@@ -254,7 +254,9 @@ class ChartsIT {
                 .contains("system:openshift:scc:privileged")
                 .doesNotContain("runAsUser: 65532");
         assertThat(helm.out("template", chart))
-                .contains("kind: PriorityClass", "value: \"drbd-holder\"", "cpu: 200m");
+                .contains("kind: PriorityClass", "value: \"drbd-holder\"", "cpu: 200m")
+                // The root is read-only, and drbdmeta's lock directory depends on its version.
+                .contains("mountPath: /run/lock}", "mountPath: /run/drbd}");
         assertThat(
                         helm.out(
                                 "template",
