@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * their case and accepts them with and without its prefix (linstor-csi pkg/volume/parameter.go).
  *
  * @param spreadBy for each placement key, how many replicas may share one of its values
- * @param localOnly whether volumes can be attached only to nodes with a replica
+ * @param localOnly whether DRBD volumes can be attached only to nodes with a replica
  * @param usesQuorum whether LINSTOR may turn on DRBD quorum and add a tie-breaker
  */
 public record LinstorClass(
@@ -44,12 +44,17 @@ public record LinstorClass(
                 .forEachEntry((key, value) -> parameters.put(bare(key), value.asText().strip()));
         String count =
                 parameters.getOrDefault("placementcount", parameters.getOrDefault("autoplace", ""));
+        // A class without DRBD is local by nature, and its disks are not LINSTOR's to replicate.
+        String layers = parameters.getOrDefault("layerlist", "drbd").toLowerCase(Locale.ROOT);
+        boolean localOnly =
+                layers.contains("drbd")
+                        && "false".equalsIgnoreCase(parameters.get("allowremotevolumeaccess"));
         return Optional.of(
                 new LinstorClass(
                         storageClass.at("/metadata/name").asText(),
                         count.matches("\\d{1,4}") ? Integer.parseInt(count) : 1,
                         spreadBy(parameters),
-                        "false".equalsIgnoreCase(parameters.get("allowremotevolumeaccess")),
+                        localOnly,
                         !"off".equals(parameters.get("drbdoptions/resource/quorum"))));
     }
 

@@ -169,6 +169,13 @@ class LinstorChecksTest {
         assertThat(finding(Check.PLACEMENT, Outcome.FAILED)).contains("which no node has");
     }
 
+    @ParameterizedTest
+    @CsvSource({"storage, OK", "DRBD STORAGE, WARNING"})
+    void only_a_class_with_drbd_needs_remote_access(String layers, Outcome outcome) {
+        primary.storageClass("allowRemoteVolumeAccess: 'false', layerList: " + layers);
+        assertThat(LinstorChecks.components(primary.seen()).outcome()).isEqualTo(outcome);
+    }
+
     @Test
     void one_value_at_both_sites_is_a_warning() {
         primary.storageClass(SPREAD);
