@@ -65,6 +65,12 @@ final class PodLauncher {
         return view.launcherPods(vm.namespace(), vm.name()).stream().anyMatch(hosts::keep);
     }
 
+    /** Whether this VMI's pod was deleted or evicted. KubeVirt then deletes the VMI. */
+    boolean isDeleting(VmKey vm, GenericKubernetesResource vmi) {
+        return view.launcherPods(vm.namespace(), vm.name()).stream()
+                .anyMatch(pod -> isOf(pod, vmi) && KubeVirt.isDeleting(pod));
+    }
+
     /** Whether the guest is ended without a shutdown. */
     boolean isKilled(VmKey vm) {
         return view.launcherPods(vm.namespace(), vm.name()).stream()

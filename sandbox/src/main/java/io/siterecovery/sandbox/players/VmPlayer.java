@@ -276,6 +276,9 @@ final class VmPlayer implements WorkQueue.Work {
                             instances.setStatus(
                                     key, vmi, Map.of("conditions", List.of(NODE_NOT_READY))));
         }
+        if (launcher.isDeleting(key, vmi)) {
+            return delete(key, vmi);
+        }
         if (!launcher.deleteOthers(key, vmi) || !attacher.detachElsewhere(key, node)) {
             return false;
         }

@@ -2,9 +2,9 @@ package io.siterecovery.sandbox.kubernetes.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
+import io.siterecovery.sandbox.kubernetes.api.Selector;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import java.util.List;
-import java.util.Map;
 
 /** The {@code matchConstraints} of a policy or {@code matchResources} of a binding. */
 record ResourceMatch(JsonNode match) {
@@ -23,9 +23,10 @@ record ResourceMatch(JsonNode match) {
         }
         JsonNode selector = match.path("objectSelector");
         JsonNode before = write.before();
-        return (selects(selector, write.subject()) || (before != null && selects(selector, before)))
+        return (Selector.selects(selector, write.subject())
+                        || (before != null && Selector.selects(selector, before)))
                 && (namespaceObject.isMissingNode()
-                        || selects(match.path("namespaceSelector"), namespaceObject));
+                        || Selector.selects(match.path("namespaceSelector"), namespaceObject));
     }
 
     private static boolean any(JsonNode rules, Attributes write) {
@@ -70,30 +71,5 @@ record ResourceMatch(JsonNode match) {
                 || texts.contains(plural + "/*")
                 || texts.contains("*/" + subresource)
                 || texts.contains(plural + "/" + subresource);
-    }
-
-    private static boolean selects(JsonNode selector, JsonNode object) {
-        Map<String, String> labels = Json.stringMap(object.path("metadata").path("labels"));
-        for (Map.Entry<String, JsonNode> wanted : selector.path("matchLabels").properties()) {
-            if (!wanted.getValue().asText().equals(labels.get(wanted.getKey()))) {
-                return false;
-            }
-        }
-        for (JsonNode expression : selector.path("matchExpressions")) {
-            String value = labels.get(Json.text(expression, "key"));
-            List<String> values = Json.strings(expression.path("values"));
-            boolean holds =
-                    switch (Json.text(expression, "operator")) {
-                        case "In" -> value != null && values.contains(value);
-                        case "NotIn" -> value == null || !values.contains(value);
-                        case "Exists" -> value != null;
-                        case "DoesNotExist" -> value == null;
-                        default -> false;
-                    };
-            if (!holds) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -1,5 +1,7 @@
 package io.siterecovery.sandbox.kubernetes.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.siterecovery.sandbox.kubernetes.store.Stored;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,32 @@ public final class Selector {
         List<Predicate<Map<String, String>>> all =
                 parts.stream().map(Selector::requirement).toList();
         return labels -> all.stream().allMatch(one -> one.test(labels));
+    }
+
+    /** Whether a LabelSelector object matches the labels of an object. */
+    public static boolean selects(JsonNode selector, JsonNode object) {
+        Map<String, String> labels = Json.stringMap(object.path("metadata").path("labels"));
+        for (Map.Entry<String, JsonNode> wanted : selector.path("matchLabels").properties()) {
+            if (!wanted.getValue().asText().equals(labels.get(wanted.getKey()))) {
+                return false;
+            }
+        }
+        for (JsonNode expression : selector.path("matchExpressions")) {
+            String value = labels.get(Json.text(expression, "key"));
+            List<String> values = Json.strings(expression.path("values"));
+            boolean holds =
+                    switch (Json.text(expression, "operator")) {
+                        case "In" -> value != null && values.contains(value);
+                        case "NotIn" -> value == null || !values.contains(value);
+                        case "Exists" -> value != null;
+                        case "DoesNotExist" -> value == null;
+                        default -> false;
+                    };
+            if (!holds) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static Predicate<Map<String, String>> requirement(String text) {

@@ -162,6 +162,12 @@ final class Router {
                         info.subresource(),
                         dryRun(request),
                         fieldValidation(request));
+        if (info.subresource().equals("eviction")
+                && resource.table().equals("pods")
+                && request.method().equals("POST")) {
+            new Evictions(cluster).evict(call);
+            return created();
+        }
         if (info.subresource().equals("token")
                 && resource.table().equals("serviceaccounts")
                 && request.method().equals("POST")) {
@@ -202,6 +208,10 @@ final class Router {
                             Json.child(pod, "spec").put("nodeName", node);
                             return pod;
                         });
+        return created();
+    }
+
+    private static Reply created() {
         return Reply.json(
                 201,
                 Json.object()

@@ -34,6 +34,10 @@ public final class DeleteRows {
                         DeleteRows::noNewFinalizers),
                 Row.of(AREA, "collections by selector", DeleteRows::collections),
                 Row.of(AREA, "a pod on a node waits for its kubelet", DeleteRows::pods),
+                Row.of(
+                        AREA,
+                        "an eviction deletes a pod, unless a budget selects it",
+                        DeleteRows::evictions),
                 Row.of(AREA, "a namespace that goes takes nothing new", DeleteRows::namespaces));
     }
 
@@ -139,6 +143,32 @@ public final class DeleteRows {
         refused(t.api().get(pods + "/free"), 404, "NotFound");
         done(t.api().delete(pods + "/bound?gracePeriodSeconds=0"));
         refused(t.api().get(pods + "/bound"), 404, "NotFound");
+    }
+
+    private static void evictions(Target t) throws Exception {
+        String namespace = "/namespaces/" + t.namespace("evictions");
+        String pods = "/api/v1" + namespace + "/pods";
+        String budgets = "/apis/policy/v1" + namespace + "/poddisruptionbudgets";
+        String eviction =
+                """
+                {"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"a"}}""";
+        t.create(
+                pods,
+                """
+                {"metadata":{"name":"a","labels":{"app":"a"}},
+                 "spec":{"nodeName":"n","containers":[{"name":"a","image":"b"}]}}""");
+        done(t.api().patch(pods + "/a/status", "merge", "{\"status\":{\"phase\":\"Running\"}}"));
+        t.create(
+                budgets,
+                """
+                {"metadata":{"name":"a"},
+                 "spec":{"minAvailable":1,"selector":{"matchLabels":{"app":"a"}}}}""");
+        refused(t.api().post(pods + "/a/eviction", eviction), 429, "TooManyRequests");
+        done(t.api().delete(budgets + "/a"));
+        done(t.api().post(pods + "/a/eviction", eviction));
+        assertThat(done(t.api().get(pods + "/a")).at("/metadata/deletionTimestamp").asText())
+                .isNotEmpty();
+        done(t.api().delete(pods + "/a?gracePeriodSeconds=0"));
     }
 
     private static void namespaces(Target t) throws Exception {
