@@ -65,7 +65,11 @@ public final class Kubeconfig {
         if (Files.notExists(file)) {
             return false;
         }
-        YamlMap root = YamlMap.read(file).orElse(null);
+        YamlMap root =
+                YamlMap.read(
+                                file,
+                                "not a kubeconfig: expected the fields clusters, users and contexts")
+                        .orElse(null);
         if (root != null) {
             collect(root, "clusters", "cluster", clusters);
             collect(root, "users", "user", users);

@@ -25,11 +25,11 @@ import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * A map in a kubeconfig, backed by SnakeYAML's node tree. Nodes keep their line number and original
- * text, so a user named {@code 007} keeps that name. Aliases are followed on lookup and never
- * expanded.
+ * A map in a user's file, such as a kubeconfig, backed by SnakeYAML's node tree. Nodes keep their
+ * line number and original text, so a user named {@code 007} keeps that name. Aliases are followed
+ * on lookup and never expanded.
  */
-final class YamlMap {
+public final class YamlMap {
 
     private final Path file;
     private final MappingNode node;
@@ -42,9 +42,10 @@ final class YamlMap {
     /**
      * Reads the file's only document; empty if it has none.
      *
+     * @param notAMap the error for a document that is not a map
      * @throws Failure with the line, if it is not YAML or not a map
      */
-    static Optional<YamlMap> read(Path file) {
+    public static Optional<YamlMap> read(Path file, String notAMap) {
         // YAML does not accept tabs as indentation, and no value of a kubeconfig has one.
         String text = TextFile.read(file).replace("\t", "  ");
         LoaderOptions options = new LoaderOptions();
@@ -65,10 +66,7 @@ final class YamlMap {
                             "a second YAML document starts here. Save each document in its own file");
                 }
                 if (!(document instanceof MappingNode map)) {
-                    throw Failure.at(
-                            file,
-                            1,
-                            "not a kubeconfig: expected the fields clusters, users and contexts");
+                    throw Failure.at(file, 1, notAMap);
                 }
                 root = new YamlMap(file, map);
             }
@@ -79,11 +77,25 @@ final class YamlMap {
     }
 
     /** Resolves a path relative to this file's directory. */
-    Path resolve(String path) {
+    public Path resolve(String path) {
         return file.toAbsolutePath().resolveSibling(path);
     }
 
-    boolean has(String key) {
+    /** The keys that the map itself has, in order and with repetitions. */
+    public List<String> keys() {
+        return node.getValue().stream()
+                .map(NodeTuple::getKeyNode)
+                .filter(key -> !key.getTag().equals(Tag.MERGE))
+                .map(key -> scalar("a key", key))
+                .toList();
+    }
+
+    /** The number of entries in a list. */
+    public int size(String key) {
+        return list(key).size();
+    }
+
+    public boolean has(String key) {
         return value(key) != null;
     }
 
@@ -94,12 +106,12 @@ final class YamlMap {
     }
 
     /** The value without surrounding spaces; null if the key is missing or empty. */
-    @Nullable String text(String key) {
+    public @Nullable String text(String key) {
         String value = verbatim(key);
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    String required(String key, String of) {
+    public String required(String key, String of) {
         String value = text(key);
         if (value == null) {
             throw refused(key, of + " has no " + key + ". Add it, or check the indentation");
@@ -111,13 +123,13 @@ final class YamlMap {
         return String.valueOf(text(key)).matches("(?i)true|yes|on");
     }
 
-    Optional<YamlMap> map(String key) {
+    public Optional<YamlMap> map(String key) {
         return value(key) instanceof MappingNode map
                 ? Optional.of(new YamlMap(file, map))
                 : Optional.empty();
     }
 
-    List<YamlMap> maps(String key) {
+    public List<YamlMap> maps(String key) {
         return list(key).stream()
                 .filter(MappingNode.class::isInstance)
                 .map(item -> new YamlMap(file, (MappingNode) item))
@@ -129,7 +141,7 @@ final class YamlMap {
     }
 
     /** An error at the key's line, or at the map's first line if the key is missing. */
-    Failure refused(String key, String reason) {
+    public Failure refused(String key, String reason) {
         Node at = entry(key).map(NodeTuple::getKeyNode).orElse(node);
         return Failure.at(file, line(at.getStartMark()), reason);
     }

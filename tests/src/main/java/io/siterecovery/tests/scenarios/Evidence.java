@@ -60,9 +60,9 @@ record Evidence(
         return found;
     }
 
-    String summary() {
+    /** Everything but the loss. */
+    List<String> remarks() {
         List<String> parts = new ArrayList<>();
-        parts.add("lost " + kib(lost));
         if (!reports.isEmpty()) {
             parts.add("reported " + reports);
         }
@@ -75,7 +75,7 @@ record Evidence(
         if (falselyConfirmed) {
             parts.add("false confirmation");
         }
-        return String.join("; ", parts);
+        return parts;
     }
 
     private static String kib(long bytes) {

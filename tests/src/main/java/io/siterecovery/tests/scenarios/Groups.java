@@ -1,144 +1,81 @@
 package io.siterecovery.tests.scenarios;
 
-import static java.util.Objects.requireNonNull;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.Kubeconfig;
-import io.siterecovery.platform.KubernetesCluster;
-import io.siterecovery.platform.KubernetesJson;
-import io.siterecovery.platform.Selector;
-import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
-import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.EnumMap;
-import java.util.HashMap;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** The groups and their Failovers, as a user sees and creates them through the API servers. */
-final class Groups implements AutoCloseable {
+final class Groups {
 
-    static final String NAMESPACE = "production";
-    static final String QUORUM = "cluster3";
+    private final Clusters clusters;
+    private final Map<String, String> timeouts;
 
-    private static final String DEPLOYMENT = "dr-prod";
-
-    /** Shorter than the default, because a failover in a fault often waits for all of it. */
-    private static final String DRBD_WAIT_SECONDS = "10";
-
-    private final Vertx vertx = Vertx.vertx();
-    private final Map<String, KubernetesCluster> clusters = new HashMap<>();
-    private int orders;
-
-    Groups(EmbeddedWorld world) {
-        for (String name : List.of(Site.PRIMARY.cluster(), Site.DR.cluster(), QUORUM)) {
-            try {
-                Kubeconfig read = KubeconfigReader.read(Files.readAllBytes(world.kubeconfig(name)));
-                clusters.put(name, KubernetesCluster.of(vertx, name, read, Testbed.LIMIT, null));
-            } catch (IOException | Kubeconfig.Refused e) {
-                throw new IllegalStateException(e);
-            }
-        }
+    /**
+     * @param timeouts for the Failovers that {@link #order} creates, by name
+     */
+    Groups(Clusters clusters, Map<String, String> timeouts) {
+        this.clusters = clusters;
+        this.timeouts = timeouts;
     }
 
-    /** Creates the groups, and returns the DRBD resource of each. */
-    Map<Layout, String> protect() {
-        Map<Layout, String> resources = new EnumMap<>(Layout.class);
-        KubernetesCluster primary = cluster(Site.PRIMARY.cluster());
-        for (Layout layout : Layout.ALL) {
-            ObjectNode group = object(ResourceKind.PROTECTION_GROUP, NAMESPACE, layout.group());
-            group.putObject("spec")
-                    .putArray("virtualMachines")
-                    .addObject()
-                    .put("name", layout.group());
-            join(primary.create(ResourceKind.PROTECTION_GROUP, KubernetesJson.object(group)));
-            String claim = layout.group() + "-disk";
-            resources.put(
-                    layout,
-                    join(primary.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, claim))
-                            .map(
-                                    found ->
-                                            KubernetesJson.tree(found)
-                                                    .at("/spec/volumeName")
-                                                    .asText())
-                            .orElseThrow());
-        }
-        return resources;
+    static ObjectNode manifest(Layout layout) {
+        ObjectNode group = Clusters.object(ResourceKind.PROTECTION_GROUP, layout.group());
+        group.putObject("spec").putArray("virtualMachines").addObject().put("name", layout.group());
+        return group;
     }
 
-    /** The ProtectionGroups at a site; a missing node for one that is not there. */
-    Map<Layout, JsonNode> at(Site site) {
-        List<JsonNode> found = list(site.cluster(), ResourceKind.PROTECTION_GROUP, NAMESPACE);
-        Map<Layout, JsonNode> groups = new EnumMap<>(Layout.class);
-        for (Layout layout : Layout.ALL) {
-            groups.put(
-                    layout,
-                    found.stream()
-                            .filter(group -> name(group).equals(layout.group()))
-                            .findFirst()
-                            .orElse(MissingNode.getInstance()));
-        }
-        return groups;
+    /** The ProtectionGroups at a site, as of now; a missing node for one that is not there. */
+    Function<Layout, JsonNode> at(Site site) {
+        return byName(clusters.list(site, ResourceKind.PROTECTION_GROUP));
     }
 
-    void cordon(Site site, String node, boolean unschedulable) {
-        ObjectNode patch = KubernetesJson.mapper().createObjectNode();
-        patch.putObject("spec").put("unschedulable", unschedulable);
-        join(cluster(site.cluster()).mergePatch(ResourceKind.NODE, "", node, patch));
+    static Function<Layout, JsonNode> byName(List<JsonNode> objects) {
+        return layout ->
+                objects.stream()
+                        .filter(object -> Clusters.name(object).equals(layout.group()))
+                        .findFirst()
+                        .orElse(MissingNode.getInstance());
     }
 
-    /** For each node without the start-up taint, the boot in which its agent removed it. */
-    Set<String> untaintedBoots(Site site, List<String> nodes) {
-        return list(site.cluster(), ResourceKind.NODE, null).stream()
-                .filter(node -> nodes.contains(name(node)))
-                .filter(
-                        node ->
-                                !node.at("/spec/taints")
-                                        .findValuesAsText("key")
-                                        .contains(ApiGroups.NODE_NOT_READY))
-                .map(
-                        node ->
-                                node.at("/metadata/annotations")
-                                        .path(ApiGroups.PREFIX + "drbd-opened-boot")
-                                        .asText())
-                .collect(Collectors.toSet());
-    }
-
-    /** All Failovers except dry runs. */
+    /** The Failovers of the suite's namespace, oldest first, except dry runs. */
     List<JsonNode> failovers() {
-        return list(QUORUM, ResourceKind.FAILOVER, DEPLOYMENT).stream()
+        return clusters
+                .quorum()
+                .list(ResourceKind.FAILOVER, clusters.deploymentNamespace())
+                .stream()
                 .filter(failover -> !failover.at("/spec/dryRun").asBoolean())
+                .filter(
+                        failover ->
+                                failover.at("/spec/protectionGroupNamespace")
+                                        .asText(clusters.namespace())
+                                        .equals(clusters.namespace()))
+                .sorted(Comparator.comparing(f -> f.at("/metadata/creationTimestamp").asText()))
                 .toList();
     }
 
     /** Creates a Failover on the quorum cluster, and returns its name. */
     String order(Layout layout, Site target, Consumer<ObjectNode> spec) {
-        String name = layout.group() + "-" + ++orders;
-        ObjectNode failover = object(ResourceKind.FAILOVER, DEPLOYMENT, name);
-        failover.withObject("/metadata/annotations")
-                .put(ApiGroups.PREFIX + "DRBD_WAIT_TIME", DRBD_WAIT_SECONDS);
+        ObjectNode failover = Clusters.object(ResourceKind.FAILOVER, "");
+        failover.putObject("metadata").put("generateName", layout.group() + "-");
+        timeouts.forEach(
+                (name, seconds) ->
+                        failover.withObject("/metadata/annotations")
+                                .put(ApiGroups.PREFIX + name, seconds));
         spec.accept(
                 failover.putObject("spec")
                         .put("protectionGroup", layout.group())
-                        .put("protectionGroupNamespace", NAMESPACE)
-                        .put("targetCluster", target.cluster()));
-        join(cluster(QUORUM).create(ResourceKind.FAILOVER, KubernetesJson.object(failover)));
-        return name;
-    }
-
-    static String name(JsonNode object) {
-        return object.at("/metadata/name").asText();
+                        .put("protectionGroupNamespace", clusters.namespace())
+                        .put("targetCluster", clusters.name(target)));
+        String path = ApiServer.path(ResourceKind.FAILOVER, clusters.deploymentNamespace());
+        return Clusters.name(clusters.quorum().create(path, failover));
     }
 
     static boolean isOf(JsonNode failover, Layout layout) {
@@ -164,32 +101,5 @@ final class Groups implements AutoCloseable {
 
     static boolean isTrue(JsonNode object, String type) {
         return condition(object, type).path("status").asText().equals("True");
-    }
-
-    private List<JsonNode> list(String cluster, ResourceKind kind, @Nullable String namespace) {
-        return join(cluster(cluster).list(kind, namespace, Selector.ALL)).stream()
-                .map(KubernetesJson::tree)
-                .toList();
-    }
-
-    private KubernetesCluster cluster(String name) {
-        return requireNonNull(clusters.get(name));
-    }
-
-    private static ObjectNode object(ResourceKind kind, String namespace, String name) {
-        ObjectNode object = KubernetesJson.mapper().createObjectNode();
-        object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
-        object.putObject("metadata").put("namespace", namespace).put("name", name);
-        return object;
-    }
-
-    private static <T> T join(Future<T> future) {
-        return future.toCompletionStage().toCompletableFuture().join();
-    }
-
-    @Override
-    public void close() {
-        clusters.values().forEach(KubernetesCluster::close);
-        vertx.close().await();
     }
 }

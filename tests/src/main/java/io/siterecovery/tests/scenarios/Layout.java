@@ -1,20 +1,16 @@
 package io.siterecovery.tests.scenarios;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
-/** The replica layouts, and what each must survive. Each has one group with one VM. */
-enum Layout {
-    NO_QUORUM("no-quorum", Recovery.CONFIRMATION, false),
-    TIE_BREAKER_AT_DR("tiebreaker-dr+suspend-io", Recovery.UNATTENDED, true),
-    TWO_AT_DR("two-at-dr", Recovery.UNATTENDED, true),
-    TIE_BREAKER_AT_PRIMARY("tiebreaker-primary+suspend-io", Recovery.FORCED_PROMOTION, false),
-    TIE_BREAKER_AT_THIRD_SITE("tiebreaker-third", Recovery.UNATTENDED, false),
-    DISKLESS_VM("diskless-vm", Recovery.FORCED_PROMOTION, false),
-    DISKLESS_VM_WITHOUT_VOTE("diskless-vm-no-vote+suspend-io", Recovery.CONFIRMATION, false),
-    UNREACHABLE_TIE_BREAKER("tiebreaker-unreachable", Recovery.FORCED_PROMOTION, true),
-    PROTOCOL_A("tiebreaker-dr+protocol-a", Recovery.UNATTENDED, true);
-
-    static final List<Layout> ALL = List.of(values());
+/**
+ * A replica layout, and what it must survive. Each has one group with one VM.
+ *
+ * @param label in the sandbox, as in the quickstart's {@code --layout}
+ * @param recovery after a loss of the primary site
+ */
+record Layout(String label, Recovery recovery, Set<Trait> traits) {
 
     /** What it takes to recover a group. */
     enum Recovery {
@@ -23,19 +19,38 @@ enum Layout {
         FORCED_PROMOTION
     }
 
-    private final String label;
-    private final Recovery recovery;
-    private final boolean freezes;
-
-    Layout(String label, Recovery recovery, boolean freezes) {
-        this.label = label;
-        this.recovery = recovery;
-        this.freezes = freezes;
+    enum Trait {
+        /** DRBD needs a majority, so the recovery depends on the VM's node. */
+        QUORUM,
+        /** A VM at the primary site stops writing when the DR site or the link is lost. */
+        FREEZES,
+        /** Writes are acknowledged before the other site has them. */
+        ASYNCHRONOUS,
+        /** The VM can start on another node of the primary site. */
+        MOVABLE,
+        LIVE_MIGRATABLE
     }
 
-    /** As in the quickstart's {@code --layout}. */
-    String label() {
-        return label;
+    static final Layout NO_QUORUM = new Layout("no-quorum", Recovery.CONFIRMATION, Set.of());
+
+    static final List<Layout> OF_SANDBOX =
+            List.of(
+                    NO_QUORUM,
+                    withQuorum("tiebreaker-dr+suspend-io", Recovery.UNATTENDED, Trait.FREEZES),
+                    withQuorum("two-at-dr", Recovery.UNATTENDED, Trait.FREEZES),
+                    withQuorum("tiebreaker-primary+suspend-io", Recovery.FORCED_PROMOTION),
+                    withQuorum("tiebreaker-third", Recovery.UNATTENDED),
+                    withQuorum("diskless-vm", Recovery.FORCED_PROMOTION),
+                    withQuorum("diskless-vm-no-vote+suspend-io", Recovery.CONFIRMATION),
+                    withQuorum("tiebreaker-unreachable", Recovery.FORCED_PROMOTION, Trait.FREEZES),
+                    withQuorum(
+                            "tiebreaker-dr+protocol-a",
+                            Recovery.UNATTENDED,
+                            Trait.FREEZES,
+                            Trait.ASYNCHRONOUS));
+
+    private static Layout withQuorum(String label, Recovery recovery, Trait... more) {
+        return new Layout(label, recovery, Set.copyOf(EnumSet.of(Trait.QUORUM, more)));
     }
 
     /** The name of the group and of its VM. */
@@ -43,13 +58,11 @@ enum Layout {
         return label.replace('+', '-');
     }
 
-    /** After a loss of the primary site. */
-    Recovery recovery() {
-        return recovery;
+    boolean has(Trait trait) {
+        return traits.contains(trait);
     }
 
-    /** Whether a VM at the primary site stops writing when the DR site or the link is lost. */
     boolean freezes() {
-        return freezes;
+        return has(Trait.FREEZES);
     }
 }

@@ -2,7 +2,7 @@ package io.siterecovery.tests.scenarios;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -20,7 +20,7 @@ final class ManualResyncs {
 
     private final Testbed bed;
     private final List<Fault> faults = new ArrayList<>();
-    private final Set<Layout> done = EnumSet.noneOf(Layout.class);
+    private final Set<Layout> done = new HashSet<>();
 
     ManualResyncs(Testbed bed) {
         this.bed = bed;
@@ -36,14 +36,15 @@ final class ManualResyncs {
 
     void followAdvice(Layout layout, Site active, JsonNode group) {
         Matcher advice = ADVICE.matcher(group.path("status").toString());
-        if (advice.find() && done.add(layout)) {
+        // The choice rests on the faults of the sandbox's nodes, and a wrong one destroys data.
+        if (bed.isDisposable() && advice.find() && done.add(layout)) {
             List<String> nodes = List.of(advice.group(1), advice.group(2));
             if (faultsSurvived(nodes.getFirst(), active)
                     < faultsSurvived(nodes.getLast(), active)) {
                 nodes = nodes.reversed();
             }
-            bed.note(layout.label() + ": kept the data on " + nodes.getFirst());
-            bed.disks().resync(layout, nodes.getFirst(), nodes.getLast());
+            bed.session().note(layout.label() + ": kept the data on " + nodes.getFirst());
+            bed.replicas().orElseThrow().resync(layout, nodes.getFirst(), nodes.getLast());
         }
     }
 
@@ -52,11 +53,11 @@ final class ManualResyncs {
     }
 
     private static boolean cutsOff(Fault fault, String node, Site active) {
-        boolean remote = !active.nodes().contains(node);
+        boolean remote = !active.sandboxNodes().contains(node);
         return switch (fault) {
             case Fault.LinkCut _, Fault.Isolation _ -> remote;
             case Fault.NodeCut(var site, var cut) -> remote && (site == active || cut.equals(node));
-            case Fault.SitePower(var site) -> site.nodes().contains(node);
+            case Fault.SitePower(var site) -> site.sandboxNodes().contains(node);
             case Fault.NodePower(_, var off) -> off.equals(node);
             case Fault.AgentStop _ -> false;
         };

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
@@ -54,10 +56,10 @@ record Sequence(List<Step> steps) {
             // At the other site, because a machine that is off cannot fail again.
             steps.add(new Inject(fault(random, site.other()), pause(random, MAX_PAUSE_MILLIS)));
         }
-        Map<Layout, Order> orders = new EnumMap<>(Layout.class);
+        Map<Layout, Order> orders = new TreeMap<>(Comparator.comparing(Layout.OF_SANDBOX::indexOf));
         List<Order> weighted =
                 List.of(Order.PLANNED, Order.EMERGENCY, Order.CONFIRMED, Order.CONFIRMED);
-        List<Layout> layouts = new ArrayList<>(Layout.ALL);
+        List<Layout> layouts = new ArrayList<>(Layout.OF_SANDBOX);
         Collections.shuffle(layouts, random);
         layouts.subList(0, FAILOVERS).forEach(layout -> orders.put(layout, pick(random, weighted)));
         int position = random.nextInt(4) == 0 ? steps.size() - 1 : steps.size();
@@ -66,7 +68,7 @@ record Sequence(List<Step> steps) {
     }
 
     private static Fault fault(RandomGenerator random, Site site) {
-        String node = pick(random, site.nodes());
+        String node = pick(random, site.sandboxNodes());
         return pick(
                 random,
                 List.of(
@@ -89,8 +91,8 @@ record Sequence(List<Step> steps) {
     }
 
     void run(Trial trial) {
-        Map<Layout, Site> sites = new EnumMap<>(Layout.class);
-        Layout.ALL.forEach(layout -> sites.put(layout, trial.site(layout).orElseThrow()));
+        Map<Layout, Site> sites = new HashMap<>();
+        Layout.OF_SANDBOX.forEach(layout -> sites.put(layout, trial.site(layout).orElseThrow()));
         for (Step step : steps) {
             switch (step) {
                 case Inject inject -> trial.inject(inject.fault());
@@ -104,7 +106,7 @@ record Sequence(List<Step> steps) {
                                                         order,
                                                         requireNonNull(sites.get(layout))));
             }
-            trial.bed().last(step.pause());
+            trial.bed().session().last(step.pause());
         }
         trial.within(PATIENCE, trial::unfinished);
     }
@@ -121,7 +123,7 @@ record Sequence(List<Step> steps) {
                                 spec ->
                                         spec.put("failoverType", type)
                                                 .put("force", order == Order.CONFIRMED));
-        trial.bed().note("order %s %s to %s".formatted(name, order, source.other().cluster()));
+        trial.note("order %s %s to %s".formatted(name, order, trial.name(source.other())));
     }
 
     @Override

@@ -1,30 +1,24 @@
 package io.siterecovery.tests.scenarios;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
-/** A workload cluster. */
+/** A workload cluster. {@link Clusters} knows its name. */
 enum Site {
     PRIMARY("cluster1"),
     DR("cluster2");
 
-    private final String cluster;
+    private final String inSandbox;
 
-    Site(String cluster) {
-        this.cluster = cluster;
+    Site(String inSandbox) {
+        this.inSandbox = inSandbox;
     }
 
-    static Optional<Site> of(String cluster) {
-        return Stream.of(values()).filter(site -> site.cluster.equals(cluster)).findFirst();
+    String sandboxCluster() {
+        return inSandbox;
     }
 
-    String cluster() {
-        return cluster;
-    }
-
-    List<String> nodes() {
-        return List.of(cluster + "-node1", cluster + "-node2", cluster + "-node3");
+    List<String> sandboxNodes() {
+        return List.of(inSandbox + "-node1", inSandbox + "-node2", inSandbox + "-node3");
     }
 
     Site other() {

@@ -1,12 +1,6 @@
 package io.siterecovery.tests.scenarios;
 
-import java.io.IOException;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +10,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs trials one after another in one world. If it does not settle, the next gets a new one. */
+/**
+ * Runs trials one after another in one world of the sandbox. If it does not settle, the next gets a
+ * new one.
+ */
 final class Suite implements AutoCloseable {
 
-    private final Path home;
-    private final Path folder;
+    private final Session session;
     private final Optional<Path> lab;
-    private final PrintStream transcript;
-    private volatile @Nullable Testbed bed;
+    private volatile @Nullable SandboxTestbed bed;
     private int worlds;
 
     /**
@@ -32,86 +27,69 @@ final class Suite implements AutoCloseable {
      * @param lab the folder with the kernel and DRBD; empty for the model
      */
     Suite(Path home, Path folder, Optional<Path> lab) {
-        this.home = home;
-        this.folder = folder;
+        session = new Session(home, folder, SandboxTestbed.PACE, false);
         this.lab = lab;
-        try {
-            transcript =
-                    new PrintStream(
-                            Files.newOutputStream(folder.resolve("transcript.log")),
-                            true,
-                            StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    }
+
+    /** Empty if the sandbox can play the scenario. */
+    static Optional<String> whyNot(Scenario scenario) {
+        return scenario.whyNot(Layout.OF_SANDBOX, _ -> Optional.empty());
     }
 
     /** Returns the violations. */
     List<String> run(Scenario scenario) {
-        List<Trial.Result> results = run(scenario.label(), scenario::run);
-        results.forEach(r -> System.out.println(r.summary()));
-        return violations(results);
+        Trial.Outcome outcome = run(scenario.label(), scenario::run);
+        outcome.results().forEach(result -> session.print(Verdict.summary(result)));
+        return Verdict.violations(outcome);
     }
 
     /** Runs the sequence of a seed, and returns the violations. */
     List<String> run(long seed) {
         Sequence sequence = Sequence.of(seed);
-        List<Trial.Result> results = run("seed " + seed + ": " + sequence, sequence::run);
+        Trial.Outcome outcome = run("seed " + seed + ": " + sequence, sequence::run);
         Map<String, Long> failovers =
-                results.stream()
+                outcome.results().stream()
                         .flatMap(result -> result.failovers().stream())
                         .collect(
                                 Collectors.groupingBy(r -> r, TreeMap::new, Collectors.counting()));
-        System.out.println("    failovers " + failovers);
-        results.stream()
+        session.print("    failovers " + failovers);
+        outcome.results().stream()
                 .filter(r -> r.evidence().lost() > 0 || r.evidence().openTwice() || r.manual())
-                .forEach(r -> System.out.println(r.summary()));
-        return violations(results);
+                .forEach(result -> session.print(Verdict.summary(result)));
+        return Verdict.violations(outcome);
     }
 
-    private List<Trial.Result> run(String title, Consumer<Trial> steps) {
-        Instant began = Instant.now();
-        List<Trial.Result> results = List.of();
-        Testbed current = bed;
+    private Trial.Outcome run(String title, Consumer<Trial> steps) {
+        Trial.Outcome outcome = new Trial.Outcome(List.of(), true);
+        SandboxTestbed current = bed;
         if (current == null) {
-            current = new Testbed(home, folder.resolve("world-" + ++worlds), lab, transcript);
+            current =
+                    new SandboxTestbed(session, session.folder().resolve("world-" + ++worlds), lab);
             bed = current;
-            results = Trial.run(current, _ -> {});
-            began = Instant.now();
+            outcome = Trial.run(current, _ -> {});
         }
-        if (violations(results).isEmpty()) {
-            current.note("=== " + title);
-            results = Trial.run(current, steps);
+        Instant began = Instant.now();
+        if (Verdict.violations(outcome).isEmpty()) {
+            session.note("=== " + title);
+            outcome = Trial.run(current, steps);
         }
-        List<String> violations = violations(results);
-        System.out.printf(
-                "%s %s (%d s)%n",
-                violations.isEmpty() ? "PASS" : "FAIL",
-                title,
-                Duration.between(began, Instant.now()).toSeconds());
-        violations.forEach(violation -> System.out.println("  ! " + violation));
-        if (current.isSpoiled()) {
+        Verdict.of(title, began, outcome).forEach(session::print);
+        if (!outcome.settled()) {
             closeWorld();
         }
-        return results;
-    }
-
-    private static List<String> violations(List<Trial.Result> results) {
-        return results.stream()
-                .flatMap(r -> r.violations().stream().map(text -> r.layout().label() + ": " + text))
-                .toList();
+        return outcome;
     }
 
     @Override
     public void close() {
-        try (transcript) {
+        try (session) {
             closeWorld();
         }
     }
 
     /** Ctrl-C calls this from another thread. */
     private synchronized void closeWorld() {
-        Testbed current = bed;
+        SandboxTestbed current = bed;
         bed = null;
         if (current != null) {
             current.close();

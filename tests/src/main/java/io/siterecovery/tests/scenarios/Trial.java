@@ -1,34 +1,26 @@
 package io.siterecovery.tests.scenarios;
 
-import static java.util.Objects.requireNonNull;
-import static org.awaitility.Awaitility.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.sandbox.lab.Lab;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.tests.scenarios.Layout.Trait;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.util.Throwables;
-import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * One run of a scenario or sequence. It begins and ends with every group replicated and writing at
@@ -36,100 +28,149 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class Trial {
 
-    private static final Duration POLL = Duration.ofMillis(500);
-
     /**
+     * @param acknowledged bytes, at both sites
      * @param violations empty if the layout passed
      * @param failovers the results of its Failovers
      * @param manual the status asked for a command on a node
      */
     record Result(
             Layout layout,
+            long acknowledged,
             Evidence evidence,
             List<String> failovers,
             boolean manual,
-            List<String> violations) {
+            List<String> violations) {}
 
-        String summary() {
-            return "    %-32s%s%s"
-                    .formatted(
-                            layout.label(),
-                            evidence.summary(),
-                            manual ? "; resynced by an administrator" : "");
-        }
-    }
+    /**
+     * @param settled false if the trial was abandoned, so that the testbed is unfit for another
+     */
+    record Outcome(List<Result> results, boolean settled) {}
 
     /** Ends a trial whose world is not in the state that the next step needs. */
     private static final class Abandoned extends RuntimeException {}
 
     private final Testbed bed;
+    private final Session session;
+    private final Breakage broken;
     private final ManualResyncs resyncs;
-    private final Set<String> earlier;
+    private final Set<String> earlier = new HashSet<>();
     private final Map<String, JsonNode> failovers = new LinkedHashMap<>();
     private final Map<String, Long> approvals = new HashMap<>();
-    private final Deque<Fault> faults = new ArrayDeque<>();
     private final Set<Site> isolated = EnumSet.noneOf(Site.class);
-    private final Set<Layout> returnedEarly = EnumSet.noneOf(Layout.class);
-    private final Map<Layout, List<String>> unmet = new EnumMap<>(Layout.class);
+    private final Set<Layout> returnedEarly = new HashSet<>();
+    private final Map<Layout, List<String>> unmet = new HashMap<>();
+    private boolean lossAllowed;
 
     private Trial(Testbed bed) {
         this.bed = bed;
+        session = bed.session();
+        broken = new Breakage(bed);
         resyncs = new ManualResyncs(bed);
-        earlier = bed.groups().failovers().stream().map(Groups::name).collect(Collectors.toSet());
         bed.disks().begin();
     }
 
     /** Takes the steps, repairs what they left broken, and judges each layout. */
-    static List<Result> run(Testbed bed, Consumer<Trial> steps) {
+    static Outcome run(Testbed bed, Consumer<Trial> steps) {
+        return runLast(
+                bed,
+                trial -> {
+                    steps.accept(trial);
+                    trial.repair();
+                    trial.settle();
+                });
+    }
+
+    /** The same for steps after which there are no groups. */
+    static Outcome runLast(Testbed bed, Consumer<Trial> steps) {
         Trial trial = new Trial(bed);
+        boolean settled = false;
         try {
+            bed.groups().failovers().forEach(old -> trial.earlier.add(Clusters.name(old)));
             steps.accept(trial);
-            trial.repair();
-            trial.settle();
-            if (bed.world().hosts() instanceof Lab lab && !lab.crashes().isEmpty()) {
-                trial.abandon(String.join("; ", lab.crashes()));
-            }
+            trial.abandonAt(trial.each(l -> bed.errors(l).stream().reduce((a, b) -> a + "; " + b)));
+            settled = true;
         } catch (RuntimeException e) {
-            bed.spoil();
-            if (!(e instanceof Abandoned)) {
-                bed.note(Throwables.getStackTrace(e));
-                Layout.ALL.forEach(layout -> trial.expect(layout, false, e.toString()));
+            trial.explain(e);
+        } finally {
+            if (!bed.isDisposable()) {
+                trial.broken.repairWhatever().forEach(trial::failAll);
             }
-            bed.disks().unreplicated().forEach((l, state) -> bed.note(l.label() + ": " + state));
         }
-        return Layout.ALL.stream().map(trial::judge).toList();
+        return new Outcome(bed.layouts().stream().map(trial::judge).toList(), settled);
+    }
+
+    private void explain(RuntimeException cause) {
+        switch (cause) {
+            case Abandoned _ -> {}
+            case Session.Interrupted _, Failure _ -> failAll(String.valueOf(cause.getMessage()));
+            default -> {
+                note(Throwables.getStackTrace(cause));
+                failAll(cause.toString());
+            }
+        }
+        unmet.forEach(
+                (layout, why) -> note("FAILED %s: %s".formatted(layout.label(), why.getLast())));
+        if (!session.isInterrupted()) {
+            try {
+                bed.replicas()
+                        .map(replicas -> replicas.unreplicated(bed.layouts()))
+                        .orElse(Map.of())
+                        .forEach((layout, state) -> note(layout.label() + ": " + state));
+            } catch (RuntimeException e) {
+                note("the state of DRBD is unknown: " + e.getMessage());
+            }
+        }
     }
 
     Testbed bed() {
         return bed;
     }
 
+    Breakage broken() {
+        return broken;
+    }
+
+    Vms vms(Site site) {
+        return new Vms(bed.clusters(), site);
+    }
+
+    String name(Site site) {
+        return bed.clusters().name(site);
+    }
+
+    void note(String text) {
+        session.note(text);
+    }
+
     void inject(Fault fault) {
-        bed.note("inject " + fault);
         if (fault instanceof Fault.Isolation(Site site)) {
             isolated.add(site);
         }
-        faults.push(fault);
         resyncs.injected(fault);
-        fault.inject(bed);
+        broken.inject(fault);
     }
 
     /** Repairs all faults, the last one first. */
     void repair() {
-        if (faults.stream()
-                .anyMatch(f -> f instanceof Fault.SitePower || f instanceof Fault.NodePower)) {
+        if (broken.isPowerOff()) {
             // Whoever confirms that a site is off has to keep it off until the failover ends.
-            Layout.ALL.stream()
+            bed.layouts().stream()
                     .filter(
                             l ->
                                     failovers(l).stream()
                                             .anyMatch(f -> isForced(f) && !Groups.hasEnded(f)))
                     .forEach(returnedEarly::add);
         }
-        while (!faults.isEmpty()) {
-            bed.note("repair " + faults.getFirst());
-            faults.pop().repair(bed);
-        }
+        broken.repair();
+    }
+
+    /**
+     * For steps that fail over while replication is interrupted. The reports must still cover what
+     * is lost.
+     */
+    void allowLoss() {
+        lossAllowed = true;
     }
 
     /** Records a violation for a layout, and goes on. */
@@ -139,70 +180,69 @@ final class Trial {
         }
     }
 
+    private void failAll(String why) {
+        bed.layouts().forEach(layout -> expect(layout, false, why));
+    }
+
     /** Ends the trial as a failure of all layouts. */
     void abandon(String why) {
-        Layout.ALL.forEach(layout -> expect(layout, false, why));
+        failAll(why);
         throw new Abandoned();
+    }
+
+    /** Ends the trial as a failure of these layouts, if there are any. */
+    void abandonAt(Map<Layout, String> causes) {
+        causes.forEach((layout, why) -> expect(layout, false, why));
+        if (!causes.isEmpty()) {
+            throw new Abandoned();
+        }
     }
 
     /** Waits until no layout has an obstacle. At the time limit, the obstacles are violations. */
     void until(String what, Supplier<Map<Layout, String>> obstacles) {
-        Map<Layout, String> left = within(Testbed.LIMIT, obstacles);
-        if (!left.isEmpty()) {
-            left.forEach((layout, why) -> expect(layout, false, "not " + what + ": " + why));
-            throw new Abandoned();
-        }
-        bed.note(what);
+        Map<Layout, String> left = within(session.pace().limit(), obstacles);
+        left.replaceAll((_, why) -> "not " + what + ": " + why);
+        abandonAt(left);
+        note(what);
     }
 
     /** Returns the obstacles that are left at the limit. */
     Map<Layout, String> within(Duration limit, Supplier<Map<Layout, String>> obstacles) {
-        Map<Layout, String> last = new EnumMap<>(Layout.class);
-        try {
-            await().pollInSameThread()
-                    .dontCatchUncaughtExceptions()
-                    .pollDelay(Duration.ZERO)
-                    .pollInterval(POLL)
-                    .atMost(limit)
-                    .until(
-                            () -> {
-                                Map<Layout, String> now = reachable(obstacles);
-                                now.forEach(
-                                        (layout, why) -> {
-                                            if (!why.equals(last.get(layout))) {
-                                                bed.note(
-                                                        "  "
-                                                                + layout.label()
-                                                                + " waits: "
-                                                                + why.replace('\n', ' '));
-                                            }
-                                        });
-                                last.clear();
-                                last.putAll(now);
-                                return last.isEmpty();
+        Map<Layout, String> last = new LinkedHashMap<>();
+        session.holdsWithin(
+                limit,
+                () -> {
+                    session.endIfInterrupted();
+                    Map<Layout, String> now = reachable(obstacles);
+                    now.forEach(
+                            (layout, why) -> {
+                                if (!why.equals(last.get(layout))) {
+                                    note(
+                                            "  %s waits: %s"
+                                                    .formatted(
+                                                            layout.label(),
+                                                            why.replace('\n', ' ')));
+                                }
                             });
-        } catch (ConditionTimeoutException _) {
-            // The caller decides what the obstacles mean.
-        }
+                    last.clear();
+                    last.putAll(now);
+                    return last.isEmpty();
+                });
         return last;
     }
 
     /** An API server that has just returned may still refuse a connection. */
-    private static Map<Layout, String> reachable(Supplier<Map<Layout, String>> obstacles) {
+    private Map<Layout, String> reachable(Supplier<Map<Layout, String>> obstacles) {
         try {
             return obstacles.get();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof KubernetesFailure failure) {
-                return each(_ -> Optional.of(failure.message()));
-            }
-            throw e;
+        } catch (Failure failure) {
+            return each(_ -> Optional.of(failure.sentence()));
         }
     }
 
-    static Map<Layout, String> each(Function<Layout, Optional<String>> obstacle) {
-        Map<Layout, String> found = new EnumMap<>(Layout.class);
-        Layout.ALL.forEach(
-                layout -> obstacle.apply(layout).ifPresent(why -> found.put(layout, why)));
+    Map<Layout, String> each(Function<Layout, Optional<String>> obstacle) {
+        Map<Layout, String> found = new LinkedHashMap<>();
+        bed.layouts().forEach(l -> obstacle.apply(l).ifPresent(why -> found.put(l, why)));
         return found;
     }
 
@@ -214,13 +254,13 @@ final class Trial {
     /** Reads the Failovers, and returns what the running ones wait for. */
     Map<Layout, String> unfinished() {
         for (JsonNode failover : bed.groups().failovers()) {
-            String name = Groups.name(failover);
+            String name = Clusters.name(failover);
             if (earlier.contains(name)) {
                 continue;
             }
             JsonNode before = failovers.put(name, failover);
             if (Groups.hasEnded(failover) && (before == null || !Groups.hasEnded(before))) {
-                bed.note(
+                note(
                         "%s %s: %s %s"
                                 .formatted(
                                         name,
@@ -235,7 +275,11 @@ final class Trial {
                 layout ->
                         failovers(layout).stream()
                                 .filter(failover -> !Groups.hasEnded(failover))
-                                .map(f -> Groups.name(f) + ": " + f.at("/status/message").asText())
+                                .map(
+                                        f ->
+                                                Clusters.name(f)
+                                                        + ": "
+                                                        + f.at("/status/message").asText())
                                 .findFirst());
     }
 
@@ -246,95 +290,24 @@ final class Trial {
         return open.size() == 1 ? Optional.of(open.getFirst()) : Optional.empty();
     }
 
-    /**
-     * Waits until every group is replicated, writes at one site and is ready for a failover.
-     * Approves the repair of each split brain, as the runbook says.
-     */
+    /** Waits until every group is replicated, writes at one site and is ready for a failover. */
     void settle() {
-        Instant began = Instant.now();
+        until("settled", new Settling(this, resyncs)::obstacles);
+    }
+
+    /** Waits until the guests of these layouts have had a write acknowledged at a site. */
+    void awaitWrites(Site site, Predicate<Layout> wanted) {
+        Instant since = Instant.now();
         until(
-                "settled",
-                () -> {
-                    Map<Layout, String> running = unfinished();
-                    Map<Site, Map<Layout, JsonNode>> groups = new EnumMap<>(Site.class);
-                    Stream.of(Site.values())
-                            .forEach(site -> groups.put(site, bed.groups().at(site)));
-                    Map<Layout, String> obstacles =
-                            each(
-                                    layout ->
-                                            Optional.ofNullable(running.get(layout))
-                                                    .or(() -> unsettled(layout, groups, began)));
-                    return obstacles.isEmpty() ? unreplicated() : obstacles;
-                });
+                "writing at " + name(site),
+                () -> each(l -> wanted.test(l) ? silence(l, site, since) : Optional.empty()));
     }
 
-    private Map<Layout, String> unreplicated() {
-        Map<Layout, String> found = bed.disks().unreplicated();
-        if (!found.isEmpty()) {
-            bed.disks()
-                    .reconnectThirdSite()
-                    .forEach(
-                            layout ->
-                                    bed.note(
-                                            layout.label()
-                                                    + ": ran drbdsetup connect at the third site"));
-        }
-        return found;
-    }
-
-    private Optional<String> unsettled(
-            Layout layout, Map<Site, Map<Layout, JsonNode>> groups, Instant began) {
-        // A site that has just returned may show an old status.
-        JsonNode group =
-                groups.values().stream()
-                        .map(at -> requireNonNull(at.get(layout)))
-                        .max((a, b) -> Long.compare(epoch(a), epoch(b)))
-                        .orElseThrow();
-        Optional<Site> active = Site.of(group.at("/status/activeCluster").asText());
-        if (active.isEmpty()) {
-            return Optional.of("no active site: " + Groups.condition(group, "Owned"));
-        }
-        group = requireNonNull(requireNonNull(groups.get(active.get())).get(layout));
-        JsonNode reprotecting = Groups.condition(group, "Reprotecting");
-        if (reprotecting.path("reason").asText().equals("StandAlone")) {
-            approve(layout, active.get(), group.at("/status/virtualMachines/0/divergence"));
-            return Optional.of(reprotecting.path("message").asText());
-        }
-        if (!Groups.isTrue(group, "ReadyForFailover")) {
-            resyncs.followAdvice(layout, active.get(), group);
-            return Optional.of(
-                    Groups.condition(group, "ReadyForFailover").path("message").asText());
-        }
-        if (!site(layout).equals(active)) {
-            return Optional.of(
-                    "the device is not open at %s alone".formatted(active.get().cluster()));
-        }
-        return bed.disks().acknowledgedSince(began, layout, active.get()) > 0
+    /** Empty if the guest has had a write acknowledged since then. */
+    Optional<String> silence(Layout layout, Site site, Instant since) {
+        return bed.disks().acknowledgedSince(since, layout, site) > 0
                 ? Optional.empty()
-                : Optional.of("the guest does not write");
-    }
-
-    private static long epoch(JsonNode group) {
-        return group.at("/status/ownershipEpoch").asLong();
-    }
-
-    private void approve(Layout layout, Site active, JsonNode divergence) {
-        if (!divergence.isMissingNode() && !divergence.hasNonNull("until")) {
-            return;
-        }
-        String name =
-                bed.groups()
-                        .order(
-                                layout,
-                                active,
-                                spec -> {
-                                    ObjectNode reprotect = spec.putObject("reprotect");
-                                    if (divergence.has("ids")) {
-                                        reprotect.set("discard", divergence.get("ids"));
-                                    }
-                                });
-        bed.note("approve %s %s".formatted(name, divergence));
-        shown(name, divergence);
+                : Optional.of("no write was acknowledged, and " + vms(site).describe(layout));
     }
 
     /** Records the diverged data that a user saw before ordering this Failover. */
@@ -353,8 +326,11 @@ final class Trial {
                                 .anyMatch(f -> source(f).filter(isolated::contains).isPresent());
         OptionalLong discarded =
                 all.stream()
-                        .filter(f -> Groups.isCompleted(f) && approvals.containsKey(Groups.name(f)))
-                        .mapToLong(f -> approvals.getOrDefault(Groups.name(f), 0L))
+                        .filter(
+                                f ->
+                                        Groups.isCompleted(f)
+                                                && approvals.containsKey(Clusters.name(f)))
+                        .mapToLong(f -> approvals.getOrDefault(Clusters.name(f), 0L))
                         .max();
         Evidence evidence =
                 new Evidence(
@@ -366,9 +342,15 @@ final class Trial {
                         all.stream().flatMap(f -> report(layout, f).stream()).toList(),
                         discarded);
         List<String> violations = new ArrayList<>(evidence.violations());
+        if (evidence.lost() > 0 && !lossAllowed && !layout.has(Trait.ASYNCHRONOUS)) {
+            violations.add("acknowledged writes are missing, although replication is synchronous");
+        }
         violations.addAll(unmet.getOrDefault(layout, List.of()));
         return new Result(
                 layout,
+                Stream.of(Site.values())
+                        .mapToLong(site -> bed.disks().acknowledgedSince(Instant.MIN, layout, site))
+                        .sum(),
                 evidence,
                 all.stream().map(f -> f.at("/status/result").asText("Running")).toList(),
                 resyncs.wasNeeded(layout),
@@ -399,7 +381,7 @@ final class Trial {
         return failover.at("/spec/force").asBoolean();
     }
 
-    private static Optional<Site> source(JsonNode failover) {
-        return Site.of(failover.at("/status/sourceCluster").asText());
+    private Optional<Site> source(JsonNode failover) {
+        return bed.clusters().site(failover.at("/status/sourceCluster").asText());
     }
 }

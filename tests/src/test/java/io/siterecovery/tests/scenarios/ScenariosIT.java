@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The scripted scenarios, on the model. */
+/** The scripted scenarios, on the model, which has no live migration. */
 class ScenariosIT {
 
     @Test
@@ -19,7 +19,9 @@ class ScenariosIT {
         try (Suite suite =
                 new Suite(requireNonNull(module.getParent()), folder, Optional.empty())) {
             for (Scenario scenario : Scenario.values()) {
-                assertThat(suite.run(scenario)).as("%s; see %s", scenario, folder).isEmpty();
+                if (scenario != Scenario.LIVE_MIGRATION) {
+                    assertThat(suite.run(scenario)).as("%s; see %s", scenario, folder).isEmpty();
+                }
             }
         }
     }

@@ -1,0 +1,105 @@
+package io.siterecovery.tests.scenarios;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Says what keeps the groups from being replicated, writing at one site and ready for a failover.
+ * Meanwhile it acts as the runbook's administrator, and approves the repair of each split brain.
+ */
+final class Settling {
+
+    private final Trial trial;
+    private final Testbed bed;
+    private final ManualResyncs resyncs;
+    private final Instant began = Instant.now();
+
+    Settling(Trial trial, ManualResyncs resyncs) {
+        this.trial = trial;
+        this.resyncs = resyncs;
+        bed = trial.bed();
+    }
+
+    Map<Layout, String> obstacles() {
+        Map<Layout, String> running = trial.unfinished();
+        Function<Layout, JsonNode> primary = bed.groups().at(Site.PRIMARY);
+        Function<Layout, JsonNode> dr = bed.groups().at(Site.DR);
+        Map<Layout, String> obstacles =
+                trial.each(
+                        l ->
+                                Optional.ofNullable(running.get(l))
+                                        .or(() -> unsettled(l, primary.apply(l), dr.apply(l))));
+        return obstacles.isEmpty()
+                ? bed.replicas().map(this::unreplicated).orElse(obstacles)
+                : obstacles;
+    }
+
+    private Map<Layout, String> unreplicated(Replicas replicas) {
+        Map<Layout, String> found = replicas.unreplicated(bed.layouts());
+        if (!found.isEmpty()) {
+            for (Layout layout : replicas.reconnectThirdSite(bed.layouts())) {
+                trial.note(layout.label() + ": ran drbdsetup connect at the third site");
+            }
+        }
+        return found;
+    }
+
+    private Optional<String> unsettled(Layout layout, JsonNode atPrimary, JsonNode atDr) {
+        // A site that has just returned may show an old status.
+        JsonNode latest =
+                Stream.of(atPrimary, atDr)
+                        .max(Comparator.comparing(g -> g.at("/status/ownershipEpoch").asLong()))
+                        .orElseThrow();
+        Optional<Site> active = bed.clusters().site(latest.at("/status/activeCluster").asText());
+        if (active.isEmpty()) {
+            return Optional.of(
+                    "no active site. "
+                            + Groups.condition(latest, "ValidationFailed").path("message").asText()
+                            + Groups.condition(latest, "Owned").path("message").asText());
+        }
+        JsonNode group = active.get() == Site.PRIMARY ? atPrimary : atDr;
+        JsonNode reprotecting = Groups.condition(group, "Reprotecting");
+        if (reprotecting.path("reason").asText().equals("StandAlone")) {
+            approve(layout, active.get(), group.at("/status/virtualMachines/0/divergence"));
+            return Optional.of(reprotecting.path("message").asText());
+        }
+        if (!Groups.isTrue(group, "ReadyForFailover")) {
+            resyncs.followAdvice(layout, active.get(), group);
+            return Optional.of(
+                    Groups.condition(group, "ReadyForFailover").path("message").asText());
+        }
+        if (!trial.site(layout).equals(active)) {
+            return Optional.of(
+                    "the device is not open at %s alone, where %s"
+                            .formatted(
+                                    trial.name(active.get()),
+                                    trial.vms(active.get()).describe(layout)));
+        }
+        return trial.silence(layout, active.get(), began);
+    }
+
+    private void approve(Layout layout, Site active, JsonNode divergence) {
+        if (!divergence.isMissingNode() && !divergence.hasNonNull("until")) {
+            return;
+        }
+        String name =
+                bed.groups()
+                        .order(
+                                layout,
+                                active,
+                                spec -> {
+                                    ObjectNode reprotect = spec.putObject("reprotect");
+                                    if (divergence.has("ids")) {
+                                        reprotect.set("discard", divergence.get("ids"));
+                                    }
+                                });
+        trial.note("approve %s %s".formatted(name, divergence));
+        trial.shown(name, divergence);
+    }
+}
