@@ -54,10 +54,11 @@ class PlacementE2E {
 
     private static void a_running_vm_is_reported_and_moves_at_its_next_restart(FailoverWorld in) {
         becomes(() -> FailoverWorld.phase(in.primary, NAMESPACE, DB), "Running");
-        String guest = guest(in.primary, DB);
         String replica = replica(in, "cluster1", DB);
-        String diskless = node(in.primary, DB);
+        // The first start may have come before all nodes were ready.
+        String diskless = restart(in.primary, DB);
         assertThat(diskless).isNotEqualTo(replica);
+        String guest = guest(in.primary, DB);
 
         in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, DB, WEB, CACHE));
         healthy(in.primary, NAMESPACE, GROUP);

@@ -86,7 +86,7 @@ class AffinityPolicyTest extends GroupScene {
 
     @Test
     void nothing_is_written_during_a_failover() {
-        moving(FailoverStep.values()[0]);
+        moving(FailoverStep.STOPPING_VMS);
         assertThat(updates(SOURCE)).isEmpty();
         assertThat(updates(TARGET)).isEmpty();
     }
