@@ -109,7 +109,9 @@ public enum FaultKind {
      * Groups have selectors, Services, routes, policies, mapped networks and DNS names, which users
      * change.
      */
-    NETWORKS;
+    NETWORKS,
+    /** VMs have no scheduling preferences, so the control plane makes them prefer replicas. */
+    PLACEMENT;
 
     private static final String NONE = "none";
     private static final String MIXED = "mixed";

@@ -11,6 +11,7 @@ import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.oracle.Violation;
 import io.siterecovery.simulator.world.Layout;
+import io.siterecovery.simulator.world.SchedulingPreferences;
 import io.siterecovery.simulator.world.World;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -104,6 +105,9 @@ public final class Schedule {
                 trace.log("", () -> deployment + " has drbdActions: Agent");
                 world.letAgentsAct(deployment);
             }
+        }
+        if (wanted.contains(FaultKind.PLACEMENT)) {
+            SchedulingPreferences.remove(world);
         }
         oracle = new Oracle(world, events, trace);
         networks =
@@ -210,7 +214,7 @@ public final class Schedule {
                 wanted.add(fault);
             }
         }
-        Stream.of(FaultKind.RESCUES, FaultKind.CHANGES, FaultKind.NETWORKS)
+        Stream.of(FaultKind.RESCUES, FaultKind.CHANGES, FaultKind.NETWORKS, FaultKind.PLACEMENT)
                 .filter(allowed::contains)
                 .forEach(wanted::add);
         return wanted;

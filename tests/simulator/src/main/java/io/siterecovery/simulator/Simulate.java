@@ -68,9 +68,10 @@ public final class Simulate implements Callable<Integer> {
                 "Must not affect the outcome: tiebreakers, verify.",
                 "Users edit and clone objects: changes.",
                 "Groups use selectors, included resources, mapped networks and DNS names: networks.",
+                "VMs are made to prefer their replicas: placement.",
                 "Node agents alone, with arbitrary requests: requests.",
                 "A ProtectionRequest, with any of the faults from calls to replication: protections.",
-                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks and protections)."
+                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement and protections)."
             })
     private @Nullable String faults;
 

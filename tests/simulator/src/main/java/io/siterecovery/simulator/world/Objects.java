@@ -59,6 +59,7 @@ public final class Objects {
                     .putObject("persistentVolumeClaim")
                     .put("claimName", claim);
         }
+        SchedulingPreferences.addTo(object);
         ((ObjectNode) object.get("metadata"))
                 .putArray("finalizers")
                 .add("kubevirt.io/virtualMachineControllerFinalize");
