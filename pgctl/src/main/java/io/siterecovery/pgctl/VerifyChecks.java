@@ -35,6 +35,9 @@ final class VerifyChecks {
                     "ErrorPvcNotFound",
                     "CrashLoopBackOff");
 
+    private static final Set<String> VOLUME_ERRORS =
+            Set.of("FailedAttachVolume", "FailedMapVolume", "FailedMount");
+
     static VerifyState sites(Zone zone) {
         for (String site : zone.sites()) {
             String status = zone.siteStatus(site).map(one -> one.verdict()).orElse("Unknown");
@@ -109,6 +112,7 @@ final class VerifyChecks {
         if (pvc.at("/status/phase").asText().equals("Bound")) {
             return unscheduled
                     .<VerifyState>map(why -> new Blocked("no node can run the pod: " + why))
+                    .or(() -> volumeObstacle(pod, events))
                     .orElse(new Waiting("the pod that writes the guest has not finished"));
         }
         return latest(
@@ -118,6 +122,33 @@ final class VerifyChecks {
                 .or(() -> unscheduled)
                 .<VerifyState>map(why -> new Blocked("the PVC has no volume: " + why))
                 .orElse(new Waiting("the PVC has no volume yet"));
+    }
+
+    /**
+     * Why a pod that is still Pending does not get its volume. A single failure is normal while the
+     * volume is detached from another node.
+     */
+    static Optional<VerifyState> volumeObstacle(JsonNode pod, List<JsonNode> events) {
+        if (!pod.at("/status/phase").asText().equals("Pending")) {
+            return Optional.empty();
+        }
+        return latest(
+                        events.stream()
+                                .filter(
+                                        e ->
+                                                e.at("/involvedObject/name")
+                                                        .equals(pod.at("/metadata/name")))
+                                .filter(e -> VOLUME_ERRORS.contains(e.path("reason").asText()))
+                                .filter(e -> e.path("count").asInt() > 1)
+                                .toList())
+                .map(
+                        why ->
+                                new Blocked(
+                                        "node %s cannot use the volume: %s%s"
+                                                .formatted(
+                                                        pod.at("/spec/nodeName").asText(),
+                                                        why,
+                                                        PORTS)));
     }
 
     /** The state of a VM whose guest has not reported yet. */

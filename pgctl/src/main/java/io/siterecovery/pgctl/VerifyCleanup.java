@@ -81,7 +81,7 @@ final class VerifyCleanup {
 
     String removeTest() {
         remove(central(ResourceKind.TEST_FAILOVER));
-        return "the copy and its snapshot are gone";
+        return "nothing of it is left";
     }
 
     String removeAll() {

@@ -280,7 +280,8 @@ final class VerifyCommand implements Callable<Integer> {
                     (cleanupOnly ? "Failed: " : "Verification failed: ")
                             + String.join(", ", failed));
         } else if (cleanupOnly) {
-            terminal.success("No verification has objects in namespace " + run.namespace());
+            terminal.success(
+                    "Nothing is left of earlier verifications in namespace " + run.namespace());
         } else {
             terminal.success(
                     "Deployment %s is verified%s"

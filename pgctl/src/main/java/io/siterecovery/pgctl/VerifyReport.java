@@ -35,8 +35,9 @@ final class VerifyReport {
         boolean passed = true;
         try {
             message = work.get();
-        } catch (Failure e) {
-            message = e.sentence();
+        } catch (RuntimeException e) {
+            // Even a bug must not skip the cleanup.
+            message = e instanceof Failure known ? known.sentence() : "unexpected error: " + e;
             passed = false;
         }
         double seconds = Math.round((System.nanoTime() - began) / 1e8) / 10.0;

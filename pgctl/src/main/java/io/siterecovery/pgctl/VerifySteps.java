@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -200,65 +199,55 @@ final class VerifySteps implements AutoCloseable {
 
     /** Waits for a new guest that has all acknowledged writes, and writes too. */
     private ConsoleFollower boot(ApiServer site, String namespace, long acknowledged) {
-        AtomicReference<ConsoleFollower> latest = new AtomicReference<>();
+        int known = consoles.size();
+        Supplier<List<JsonNode>> events = warningEvents(site, namespace);
         waitWithEvents(
-                warningEvents(site, namespace),
+                events,
                 () -> {
-                    Optional<ConsoleFollower> console = Optional.ofNullable(latest.get());
-                    Optional<VerifyState> reported =
-                            console.flatMap(one -> VerifyChecks.boot(one.log(), acknowledged));
-                    if (reported.isPresent()) {
-                        return reported.get();
-                    }
-                    followNewPod(site, namespace).ifPresent(latest::set);
-                    JsonNode vm =
-                            site.get(
-                                    ApiServer.path(
-                                            ResourceKind.VIRTUAL_MACHINE, namespace, run.name()));
-                    return console.flatMap(ConsoleFollower::problem)
-                            .filter(
-                                    _ ->
-                                            vm.at("/status/printableStatus")
-                                                    .asText()
-                                                    .equals("Running"))
-                            .<VerifyState>map(
-                                    why ->
-                                            new VerifyState.Blocked(
-                                                    "cannot read the console log: " + why))
-                            .orElseGet(() -> VerifyChecks.starting(vm));
+                    Optional<ConsoleFollower> console =
+                            consoles.size() > known
+                                    ? Optional.of(consoles.getLast())
+                                    : Optional.empty();
+                    return console.flatMap(one -> VerifyChecks.boot(one.log(), acknowledged))
+                            .orElseGet(() -> starting(site, namespace, console, events));
                 });
-        return Objects.requireNonNull(latest.get());
+        return consoles.getLast();
     }
 
-    private Optional<ConsoleFollower> followNewPod(ApiServer site, String namespace) {
-        Optional<ConsoleFollower> started =
-                site
-                        .find(
-                                ApiServer.path(
-                                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                                        namespace,
-                                        run.name()))
-                        .map(
-                                vmi ->
-                                        "?labelSelector=kubevirt.io/created-by%3D"
-                                                + vmi.at("/metadata/uid").asText())
-                        .stream()
-                        .flatMap(
-                                selector ->
-                                        site.get(
-                                                        ApiServer.path(ResourceKind.POD, namespace)
-                                                                + selector)
-                                                .path("items")
-                                                .valueStream())
-                        .map(pod -> pod.at("/metadata/name").asText())
-                        .filter(
-                                pod ->
-                                        consoles.stream()
-                                                .noneMatch(known -> known.pod().equals(pod)))
-                        .findFirst()
-                        .map(pod -> ConsoleFollower.start(site, namespace, pod));
-        started.ifPresent(consoles::add);
-        return started;
+    /** Follows the VM's pod if that is new, and says why no guest has reported. */
+    private VerifyState starting(
+            ApiServer site,
+            String namespace,
+            Optional<ConsoleFollower> console,
+            Supplier<List<JsonNode>> events) {
+        for (JsonNode pod : launcherPods(site, namespace)) {
+            String name = pod.at("/metadata/name").asText();
+            if (consoles.stream().noneMatch(known -> known.pod().equals(name))) {
+                consoles.add(ConsoleFollower.start(site, namespace, name));
+            }
+            Optional<VerifyState> obstacle = VerifyChecks.volumeObstacle(pod, events.get());
+            if (obstacle.isPresent()) {
+                return obstacle.get();
+            }
+        }
+        JsonNode vm = site.get(ApiServer.path(ResourceKind.VIRTUAL_MACHINE, namespace, run.name()));
+        return console.flatMap(ConsoleFollower::problem)
+                .filter(_ -> vm.at("/status/printableStatus").asText().equals("Running"))
+                .<VerifyState>map(
+                        why -> new VerifyState.Blocked("cannot read the console log: " + why))
+                .orElseGet(() -> VerifyChecks.starting(vm));
+    }
+
+    private List<JsonNode> launcherPods(ApiServer site, String namespace) {
+        String pods =
+                ApiServer.path(ResourceKind.POD, namespace)
+                        + "?labelSelector=kubevirt.io/created-by%3D";
+        return site.find(
+                        ApiServer.path(
+                                ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace, run.name()))
+                .map(vmi -> site.get(pods + vmi.at("/metadata/uid").asText()))
+                .map(list -> list.path("items").valueStream().toList())
+                .orElse(List.of());
     }
 
     private ConsoleFollower console() {

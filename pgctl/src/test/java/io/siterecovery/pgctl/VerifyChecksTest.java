@@ -48,6 +48,24 @@ class VerifyChecksTest {
                 fill("Failed", "terminated: {message: 'dd: /disk: Permission denied'}"));
     }
 
+    /** As a diskless node reported it while it could not reach the replicas. */
+    @Test
+    void a_volume_that_keeps_failing_to_attach_blocks_a_pod_until_that_runs() {
+        String pod = "{metadata: {name: p}, spec: {nodeName: n2}, status: {phase: %s}}";
+        String event =
+                "{involvedObject: {name: p}, reason: FailedMapVolume, count: %d, message: failed to set source device readwrite}";
+        JsonNode pending = yaml(pod.formatted("Pending"));
+        List<JsonNode> repeated = List.of(yaml(event.formatted(4)));
+
+        is(
+                Blocked.class,
+                "node n2 cannot use the volume: FailedMapVolume",
+                VerifyChecks.volumeObstacle(pending, repeated).orElseThrow());
+        assertThat(VerifyChecks.volumeObstacle(pending, List.of(yaml(event.formatted(1)))))
+                .isEmpty();
+        assertThat(VerifyChecks.volumeObstacle(yaml(pod.formatted("Running")), repeated)).isEmpty();
+    }
+
     @Test
     void a_slow_vm_is_waited_for_and_one_without_a_node_is_not() {
         is(

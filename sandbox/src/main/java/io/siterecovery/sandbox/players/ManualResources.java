@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ManualResources {
 
-    /** Of every ordinary disk. */
+    /** Of every ordinary disk whose size is not known. */
     private static final long DISK_BYTES = 1L << 30;
 
     /** The generation of metadata that was just created. */
@@ -50,6 +51,9 @@ final class ManualResources {
     /** By device. */
     private final Map<String, Metadata> metadata = new HashMap<>();
 
+    /** The sizes of provisioned disks, by device. */
+    final Map<String, Long> sizes = new ConcurrentHashMap<>();
+
     /** The targets of symbolic links, by node and path. */
     private final Map<String, String> links = new HashMap<>();
 
@@ -77,7 +81,11 @@ final class ManualResources {
             on(node).values().removeIf(own -> own.attached != null && !own.attached.up);
             output =
                     switch (words.getFirst()) {
-                        case "blockdev" -> printed(List.of(Long.toString(DISK_BYTES)));
+                        case "blockdev" -> {
+                            String device = links.getOrDefault(node + words.get(1), words.get(1));
+                            yield printed(
+                                    List.of(Long.toString(sizes.getOrDefault(device, DISK_BYTES))));
+                        }
                         case "ln" -> {
                             links.put(node + words.get(2), words.get(1));
                             yield DONE;

@@ -39,10 +39,10 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
         StorageClass storageClass = api.read(found, StorageClass.class);
         String name = "pvc-" + claim.getMetadata().getUid();
         Quantity size = claim.getSpec().getResources().getRequests().get("storage");
+        long bytes = Quantity.getAmountInBytes(size).longValue();
+        drbd.manual.sizes.put(drbd.disk(node, name), bytes);
         if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
-            drbd.create(
-                    resource(
-                            name, Quantity.getAmountInBytes(size).longValue(), storageClass, node));
+            drbd.create(resource(name, bytes, storageClass, node));
             drbd.linstor()
                     .createdFor(
                             name,
