@@ -87,7 +87,9 @@ final class ExclusiveCopies {
         Set<String> known =
                 view.list(other.name(), ResourceKind.PERSISTENT_VOLUME, "").values().stream()
                         .filter(PersistentVolumeFact.class::isInstance)
-                        .map(pv -> String.valueOf(((PersistentVolumeFact) pv).volumeHandle()))
+                        .map(PersistentVolumeFact.class::cast)
+                        .filter(pv -> !isDeletedCopy(pv.meta()))
+                        .map(pv -> String.valueOf(pv.volumeHandle()))
                         .collect(Collectors.toSet());
         List<ManagedObject> retained = new ArrayList<>();
         for (Disk disk : here.disks()) {
@@ -102,6 +104,11 @@ final class ExclusiveCopies {
                     .ifPresent(retained::add);
         }
         return List.copyOf(retained);
+    }
+
+    /** Finalizers can keep it for longer than the VM, whose release is the last chance. */
+    private static boolean isDeletedCopy(ObjectMeta meta) {
+        return meta.deleting() && meta.annotations().containsKey(ApiGroups.COPY_OF);
     }
 
     private static ManagedObject volume(String name, ObjectMeta meta) {
