@@ -50,8 +50,8 @@ final class Consoles implements Disks, AutoCloseable {
     private final Map<Layout, Totals> atBegin = new HashMap<>();
     private final Set<GuestHistory.Source> followed = ConcurrentHashMap.newKeySet();
 
-    /** Why a guest's console could not be read at the last attempt. */
-    private final Map<Layout, String> refusals = new ConcurrentHashMap<>();
+    /** Why a console could not be read at the last attempt. */
+    private final Map<GuestHistory.Source, String> refusals = new ConcurrentHashMap<>();
 
     private Instant began = Instant.now();
     private volatile boolean closed;
@@ -115,7 +115,7 @@ final class Consoles implements Disks, AutoCloseable {
         GuestHistory.Reader history = history(layout).reader(source);
         StringBuilder all = new StringBuilder();
         try (InputStream log = clusters.at(source.site()).stream(path, SILENCE)) {
-            refusals.remove(layout);
+            refusals.remove(source);
             lines(
                     new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8)),
                     line -> {
@@ -123,7 +123,7 @@ final class Consoles implements Disks, AutoCloseable {
                         all.append(line).append('\n');
                     });
         } catch (Failure e) {
-            if (!e.sentence().equals(refusals.put(layout, e.sentence()))) {
+            if (!e.sentence().equals(refusals.put(source, e.sentence()))) {
                 session.note(
                         "%s: cannot read the console: %s".formatted(layout.label(), e.sentence()));
             }

@@ -2,8 +2,10 @@ package io.siterecovery.tests.scenarios;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,9 +17,13 @@ import java.util.stream.Stream;
  */
 final class Settling {
 
+    /** After a boot, a replica is StandAlone between its creation and its first connect. */
+    private static final Duration COMING_UP = Duration.ofSeconds(15);
+
     private final Trial trial;
     private final Testbed bed;
     private final ManualResyncs resyncs;
+    private final Map<Layout, Instant> standAloneSince = new HashMap<>();
     private final Instant began = Instant.now();
 
     Settling(Trial trial, ManualResyncs resyncs) {
@@ -56,6 +62,9 @@ final class Settling {
                 Stream.of(atPrimary, atDr)
                         .max(Comparator.comparing(g -> g.at("/status/ownershipEpoch").asLong()))
                         .orElseThrow();
+        if (!latest.has("status")) {
+            return Optional.of("the group has no status yet");
+        }
         Optional<Site> active = bed.clusters().site(latest.at("/status/activeCluster").asText());
         if (active.isEmpty()) {
             return Optional.of(
@@ -66,13 +75,21 @@ final class Settling {
         JsonNode group = active.get() == Site.PRIMARY ? atPrimary : atDr;
         JsonNode reprotecting = Groups.condition(group, "Reprotecting");
         if (reprotecting.path("reason").asText().equals("StandAlone")) {
-            approve(layout, active.get(), group.at("/status/virtualMachines/0/divergence"));
+            JsonNode divergence = group.at("/status/virtualMachines/0/divergence");
+            if (divergence.isMissingNode()
+                    ? staysStandAlone(layout)
+                    : divergence.hasNonNull("until")) {
+                approve(layout, active.get(), divergence);
+            }
             return Optional.of(reprotecting.path("message").asText());
         }
+        standAloneSince.remove(layout);
         if (!Groups.isTrue(group, "ReadyForFailover")) {
             resyncs.followAdvice(layout, active.get(), group);
             return Optional.of(
-                    Groups.condition(group, "ReadyForFailover").path("message").asText());
+                    Groups.condition(group, "ReadyForFailover")
+                            .path("message")
+                            .asText("the group has no status yet"));
         }
         if (!trial.site(layout).equals(active)) {
             return Optional.of(
@@ -84,10 +101,13 @@ final class Settling {
         return trial.silence(layout, active.get(), began);
     }
 
+    /** A repair that was not needed would hide whether the replicas reconnect unattended. */
+    private boolean staysStandAlone(Layout layout) {
+        Instant now = Instant.now();
+        return standAloneSince.computeIfAbsent(layout, _ -> now).plus(COMING_UP).isBefore(now);
+    }
+
     private void approve(Layout layout, Site active, JsonNode divergence) {
-        if (!divergence.isMissingNode() && !divergence.hasNonNull("until")) {
-            return;
-        }
         String name =
                 bed.groups()
                         .order(

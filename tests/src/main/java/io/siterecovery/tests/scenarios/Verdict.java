@@ -39,6 +39,9 @@ final class Verdict {
                                 Math.ceilDiv(result.acknowledged(), Disks.BLOCK_BYTES),
                                 Math.ceilDiv(result.evidence().lost(), Disks.BLOCK_BYTES)));
         parts.addAll(result.evidence().remarks());
+        if (result.failovers().contains("Reprotected")) {
+            parts.add("reconnected by a reprotect");
+        }
         if (result.manual()) {
             parts.add("resynced by an administrator");
         }
