@@ -10,9 +10,9 @@ import io.siterecovery.pgctl.cluster.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -64,8 +64,8 @@ final class VerifyCleanup {
     }
 
     /** The names of all runs that have objects for the same namespace. */
-    static SortedSet<String> runs(VerifyRun run) {
-        SortedSet<String> names = new TreeSet<>();
+    static NavigableSet<String> runs(VerifyRun run) {
+        NavigableSet<String> names = new TreeSet<>();
         for (Scope scope : scopes(run)) {
             scope.metadata().stream()
                     .filter(

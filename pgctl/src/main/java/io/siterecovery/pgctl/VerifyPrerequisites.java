@@ -119,10 +119,12 @@ final class VerifyPrerequisites {
             ApiServer site = role == Site.Role.PRIMARY ? run.primary() : run.dr();
             JsonNode wanted = run.zone().resource().path("spec").path(role.value());
             String id = wanted.path("clusterId").asText();
-            boolean same =
+            boolean byId =
                     !id.isEmpty()
-                                    && Permission.to("get", ResourceKind.NAMESPACE)
-                                            .isGranted(site, "kube-system")
+                            && Permission.to("get", ResourceKind.NAMESPACE)
+                                    .isGranted(site, "kube-system");
+            boolean same =
+                    byId
                             ? site.get(ApiServer.path(ResourceKind.NAMESPACE, null, "kube-system"))
                                     .at("/metadata/uid")
                                     .asText()

@@ -288,7 +288,7 @@ class ClusterPolicyTest {
     }
 
     private List<String> selectedNode(String claim) {
-        return Stream.ofNullable(
+        return Stream.<String>ofNullable(
                         in.claim(claim)
                                 .getMetadata()
                                 .getAnnotations()

@@ -12,8 +12,15 @@ class GuestLogTest {
     void reads_a_boot_between_lines_of_the_firmware() {
         GuestLog log =
                 GuestLog.of(
-                        "\u001b[2JBooting from Hard Disk..\r\nSite Recovery test guest\r\n"
-                                + "found 30 missing 0\r\nwrote 31\nfailed 32\nwrote 32\nstopped 32\n");
+                        """
+                        \033[2JBooting from Hard Disk..\r
+                        Site Recovery test guest\r
+                        found 30 missing 0\r
+                        wrote 31
+                        failed 32
+                        wrote 32
+                        stopped 32
+                        """);
 
         assertThat(log).isEqualTo(new GuestLog(Optional.of(new Start(30, 0)), 32, 1, false));
         assertThat(log.hasWritten()).isTrue();

@@ -109,13 +109,13 @@ class LinstorApiPreflightIT {
 
     private static String preflight(String linstor) throws Exception {
         String zone =
-                "{metadata: {name: prod}, spec: {primary: {name: primary}, dr: {name: dr}, linstor: %s}}";
+                "{metadata: {name: prod}, spec: {primary: {name: primary}, dr: {name: dr}, linstor: %s}}"
+                        .formatted(linstor);
         String account =
                 server("quorum")
                         .kubeconfig(
                                 "system:serviceaccount:site-recovery:siterecovery-tenant-manager");
-        return new TenantManagerPreflight(VERTX, account)
-                .of(new YAMLMapper().readTree(zone.formatted(linstor)));
+        return new TenantManagerPreflight(VERTX, account).of(new YAMLMapper().readTree(zone));
     }
 
     private static void serve(String cluster, String namespace) {
