@@ -56,7 +56,8 @@ record Sequence(List<Step> steps) {
             // At the other site, because a machine that is off cannot fail again.
             steps.add(new Inject(fault(random, site.other()), pause(random, MAX_PAUSE_MILLIS)));
         }
-        Map<Layout, Order> orders = new TreeMap<>(Comparator.comparing(Layout.OF_SANDBOX::indexOf));
+        Map<Layout, Order> orders =
+                new TreeMap<>(Comparator.comparingInt(Layout.OF_SANDBOX::indexOf));
         List<Order> weighted =
                 List.of(Order.PLANNED, Order.EMERGENCY, Order.CONFIRMED, Order.CONFIRMED);
         List<Layout> layouts = new ArrayList<>(Layout.OF_SANDBOX);

@@ -60,7 +60,7 @@ final class Settling {
         // A site that has just returned may show an old status.
         JsonNode latest =
                 Stream.of(atPrimary, atDr)
-                        .max(Comparator.comparing(g -> g.at("/status/ownershipEpoch").asLong()))
+                        .max(Comparator.comparingLong(g -> g.at("/status/ownershipEpoch").asLong()))
                         .orElseThrow();
         if (!latest.has("status")) {
             return Optional.of("the group has no status yet");

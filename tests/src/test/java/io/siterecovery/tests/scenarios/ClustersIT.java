@@ -29,27 +29,6 @@ class ClustersIT {
     private static final Path HOME = requireNonNull(Path.of("").toAbsolutePath().getParent());
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    /** KubeVirt returns as slowly as it did on real nodes, so that the agents start before it. */
-    private static final String FILE =
-            """
-            deployment: %s
-            namespace: %s
-            timeoutSeconds: 180
-            kubeconfigs:
-              primary: world/cluster1.kubeconfig
-              dr: world/cluster2.kubeconfig
-              quorum: world/cluster3.kubeconfig
-            commands:
-              siteOff: $SANDBOX power off $CLUSTER --state world
-              siteOn: $SANDBOX power on $CLUSTER --virt-api-seconds 25 --state world
-              nodeOff: $SANDBOX power off $NODE --state world
-              nodeOn: $SANDBOX power on $NODE --state world
-              cutLink: $SANDBOX link cut --state world; touch is-cut
-              restoreLink: $SANDBOX link heal --state world; rm is-cut
-              drbdStatus: world/nodes/$NODE/drbdsetup status --json
-            vms: [%s]
-            """;
-
     private Path folder;
     private EmbeddedWorld world;
 
@@ -140,9 +119,30 @@ class ClustersIT {
                 .doesNotContain("$ commands");
     }
 
+    /** KubeVirt returns as slowly as it did on real nodes, so that the agents start before it. */
     private Clusters describe(String deployment, String namespace, String vm) throws IOException {
         Path file = folder.resolve("clusters.yaml");
-        Files.writeString(file, FILE.formatted(deployment, namespace, vm));
+        Files.writeString(
+                file,
+                """
+            deployment: %s
+            namespace: %s
+            timeoutSeconds: 180
+            kubeconfigs:
+              primary: world/cluster1.kubeconfig
+              dr: world/cluster2.kubeconfig
+              quorum: world/cluster3.kubeconfig
+            commands:
+              siteOff: $SANDBOX power off $CLUSTER --state world
+              siteOn: $SANDBOX power on $CLUSTER --virt-api-seconds 25 --state world
+              nodeOff: $SANDBOX power off $NODE --state world
+              nodeOn: $SANDBOX power on $NODE --state world
+              cutLink: $SANDBOX link cut --state world; touch is-cut
+              restoreLink: $SANDBOX link heal --state world; rm is-cut
+              drbdStatus: world/nodes/$NODE/drbdsetup status --json
+            vms: [%s]
+            """
+                        .formatted(deployment, namespace, vm));
         return new Clusters(
                 ClusterFile.read(file).kubeconfigs(), "cluster3", deployment, namespace);
     }
