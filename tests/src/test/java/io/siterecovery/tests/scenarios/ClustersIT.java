@@ -56,7 +56,7 @@ class ClustersIT {
                 describe(
                         "prod",
                         "production",
-                        "{name: a, storageClass: linstor-geo, layout: two-sites, volumeMode: Filesystem}");
+                        "{name: a, storageClass: two-sites, layout: two-sites, volumeMode: Filesystem}");
         createClassWithoutQuorum(clusters);
 
         assertThat(finish(scenarios("--only", "site-loss", "--keep"), 0))
@@ -154,8 +154,8 @@ class ClustersIT {
                         .readTree(
                                 HOME.resolve("deploy/linstor/two-sites/storage-class.yaml")
                                         .toFile());
+        shipped.withObject("/metadata").put("name", "two-sites");
         for (Site site : Site.values()) {
-            clusters.delete(site, ResourceKind.STORAGE_CLASS, Clusters.name(shipped));
             clusters.create(site, ResourceKind.STORAGE_CLASS, shipped);
         }
     }
