@@ -13,10 +13,10 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.ServiceRequest;
-import io.siterecovery.platform.kubernetes.ClusterClients;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.platform.linstor.LinstorRefusal;
 import io.siterecovery.platform.linstor.LinstorSecret;
+import io.siterecovery.platform.linstor.LinstorUrl;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Role;
 import java.time.Duration;
@@ -66,9 +66,7 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
                                 LinstorSecret.NAME)
                         .orElse(MissingNode.getInstance());
         try (ServiceClient client =
-                new ClusterClients()
-                        .services(inspection.vertx(), addresses)
-                        .connect(LinstorSecret.endpoint(url, secret))) {
+                LinstorUrl.connect(inspection.vertx(), url, secret, addresses)) {
             return await(client.call("GET", NODES, null, TIMEOUT));
         }
     }
