@@ -171,7 +171,12 @@ final class Removal {
                 ResourceKind.PROTECTION_REQUEST, clusters.deploymentNamespace(), "protect-" + vm);
     }
 
-    /** Whether this DRBDVolume, or the PVC below it, replicates a disk of the VM. */
+    /** The VM's own PVC, and the one that holds the DRBD Operator's replica of it. */
+    private static List<String> pvcNames(String vm) {
+        return List.of(vm, vm + "-backing");
+    }
+
+    /** Whether this DRBDVolume replicates a disk of the VM. */
     static boolean isReplicaOf(JsonNode object, String vm) {
         return object.at("/metadata/labels").path(ApiGroups.PROTECTED_VM).asText().equals(vm);
     }
@@ -194,8 +199,8 @@ final class Removal {
     }
 
     private Optional<String> deleteDisks(Site site, String name) {
-        Predicate<JsonNode> isOurs =
-                pvc -> Clusters.name(pvc).equals(name) || isReplicaOf(pvc, name);
+        // The DRBD Operator leaves the other site's replica to the user, and removes its labels.
+        Predicate<JsonNode> isOurs = pvc -> pvcNames(name).contains(Clusters.name(pvc));
         clusters.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM).stream()
                 .filter(isOurs)
                 .map(pvc -> new Volume(site, pvc.at("/spec/volumeName").asText(), name))
