@@ -62,6 +62,8 @@ class CalledRightsTest {
         Map<String, Set<String>> quorum = RightsTest.rights("rbac-quorum.yaml", "rbac-dns.yaml");
         Map<String, Set<String>> site =
                 RightsTest.rights("rbac-workload.yaml", "rbac-network.yaml");
+        // KubeVirt binds its role kubevirt.io:default to every authenticated user.
+        site.put("kubevirt.io/kubevirts", Set.of("get", "list"));
         Map<Call, Set<String>> calls =
                 calls("io.siterecovery.failover", "io.siterecovery.watchers");
         assertThat(calls).hasSizeGreaterThan(50);
