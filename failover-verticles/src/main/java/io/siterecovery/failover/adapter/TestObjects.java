@@ -79,7 +79,19 @@ public final class TestObjects {
 
     /** Creates the namespace and its NetworkPolicy, before anything else is in it. */
     public void createNamespace() {
-        create(ResourceKind.NAMESPACE, object(ResourceKind.NAMESPACE, "", namespace));
+        try {
+            create(ResourceKind.NAMESPACE, object(ResourceKind.NAMESPACE, "", namespace));
+        } catch (KubernetesFailure failure) {
+            // Tests of two deployments can both find the namespace free. A conflict is retried.
+            if (failure.reason() == Reason.ALREADY_EXISTS
+                    && namespaceOf().filter(String::isEmpty).isEmpty()) {
+                throw new KubernetesFailure(
+                        Reason.CONFLICT,
+                        409,
+                        "namespace %s is in use by another test".formatted(namespace));
+            }
+            throw failure;
+        }
         ObjectNode policy =
                 object(ResourceKind.NETWORK_POLICY, namespace, "site-recovery-isolation");
         ObjectNode spec = policy.putObject("spec");

@@ -1,13 +1,17 @@
 package io.siterecovery.failover.testfailovers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.siterecovery.failover.adapter.InMemoryCluster;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.testfailovers.TestQueue.Turn;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +31,24 @@ class TestQueueTest {
     void a_namespace_of_others_is_never_taken() {
         make(ResourceKind.NAMESPACE, "", "payroll", Map.of());
         assertThat(turn()).isEqualTo(exists());
+    }
+
+    @Test
+    void a_test_that_loses_the_namespace_to_another_is_retried() {
+        make(ResourceKind.NAMESPACE, "", "payroll", Map.of(ApiGroups.TEST_LABEL, "uid-2"));
+        assertThatThrownBy(new TestObjects(site, "payroll", "uid-1")::createNamespace)
+                .isInstanceOfSatisfying(
+                        KubernetesFailure.class,
+                        f -> assertThat(f.reason()).isEqualTo(Reason.CONFLICT));
+    }
+
+    @Test
+    void a_test_that_loses_the_namespace_to_a_user_is_refused() {
+        make(ResourceKind.NAMESPACE, "", "payroll", Map.of());
+        assertThatThrownBy(new TestObjects(site, "payroll", "uid-1")::createNamespace)
+                .isInstanceOfSatisfying(
+                        KubernetesFailure.class,
+                        f -> assertThat(f.reason()).isEqualTo(Reason.ALREADY_EXISTS));
     }
 
     /** The control plane may read only those namespaces that it may delete. */
