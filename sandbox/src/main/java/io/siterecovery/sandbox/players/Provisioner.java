@@ -10,6 +10,9 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Simulates the CSI provisioners of one cluster: creates a volume as its storage class says, and
- * deletes such a volume after its PVC if the reclaim policy is {@code Delete}.
+ * deletes such a volume after its PVC if the reclaim policy is {@code Delete}. It also keeps the
+ * finalizer that protects its LINSTOR volumes.
  */
 record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
 
@@ -27,6 +31,19 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
 
     /** Real provisioners set this attribute too. Volumes that tests create by hand lack it. */
     private static final String IDENTITY = "storage.kubernetes.io/csiProvisionerIdentity";
+
+    private static final String PROTECTION = "kubernetes.io/pv-protection";
+
+    /** Real controllers need a moment, in which clients see the volume as Terminating. */
+    private static final Duration TERMINATING = Duration.ofSeconds(2);
+
+    /** Whether it is a LINSTOR volume of this provisioner, or a copy of one. */
+    static boolean isLinstorVolume(PersistentVolume volume) {
+        var csi = volume.getSpec().getCsi();
+        return csi != null
+                && Disk.LINSTOR.equals(csi.getDriver())
+                && "sandbox".equals(csi.getVolumeAttributes().get(IDENTITY));
+    }
 
     /** Creates the PVC's volume, if its class exists. The binder does the rest. */
     void provision(PersistentVolumeClaim claim, String node)
@@ -116,14 +133,45 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
                 .build();
     }
 
+    /** Does what is due for a volume. False if it must be called again. */
+    boolean reconcile(PersistentVolume volume) throws IOException, InterruptedException {
+        return reclaim(volume) && (!isLinstorVolume(volume) || protect(volume));
+    }
+
+    /** Adds the finalizer, and removes it from a deleted volume that is no longer bound. */
+    private boolean protect(PersistentVolume volume) throws IOException, InterruptedException {
+        var metadata = volume.getMetadata();
+        List<String> finalizers = new ArrayList<>(metadata.getFinalizers());
+        if (!KubeVirt.isDeleting(volume)) {
+            if (finalizers.contains(PROTECTION)) {
+                return true;
+            }
+            finalizers.add(PROTECTION);
+        } else if (isIn("Bound", volume) || !finalizers.remove(PROTECTION)) {
+            return true;
+        } else if (Instant.parse(metadata.getDeletionTimestamp())
+                .plus(TERMINATING)
+                .isAfter(Instant.now())) {
+            return false;
+        }
+        Map<String, ?> change =
+                Map.of("resourceVersion", metadata.getResourceVersion(), "finalizers", finalizers);
+        String path = VOLUMES + "/" + metadata.getName();
+        Response answer = ClusterApi.await(api.merge(path, Map.of("metadata", change)));
+        return answer.ok() || answer.missing();
+    }
+
+    private static boolean isIn(String phase, PersistentVolume volume) {
+        return volume.getStatus() != null && phase.equals(volume.getStatus().getPhase());
+    }
+
     /** Deletes a released volume with its data, at all sites. False while it is in use. */
-    boolean reclaim(PersistentVolume volume) throws IOException, InterruptedException {
+    private boolean reclaim(PersistentVolume volume) throws IOException, InterruptedException {
         var spec = volume.getSpec();
         if (spec.getCsi() == null
                 || !spec.getCsi().getVolumeAttributes().containsKey(IDENTITY)
                 || !"Delete".equals(spec.getPersistentVolumeReclaimPolicy())
-                || volume.getStatus() == null
-                || !"Released".equals(volume.getStatus().getPhase())) {
+                || !isIn("Released", volume)) {
             return true;
         }
         try {

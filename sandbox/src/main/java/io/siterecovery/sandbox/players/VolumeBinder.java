@@ -124,13 +124,14 @@ final class VolumeBinder {
 
     /** Sets a volume to Available, or to Released after its PVC is deleted. */
     boolean reconcileVolume(PersistentVolume volume) throws IOException, InterruptedException {
-        if (KubeVirt.isDeleting(volume)) {
+        boolean deleting = KubeVirt.isDeleting(volume);
+        if (deleting && !Provisioner.isLinstorVolume(volume)) {
             return true;
         }
         String now = volume.getStatus() == null ? null : volume.getStatus().getPhase();
         ObjectReference ref = volume.getSpec().getClaimRef();
         boolean was = ref != null && ref.getUid() != null;
-        if (ref != null && !was) {
+        if (ref != null && !was && !deleting) {
             Optional<PersistentVolumeClaim> expected =
                     view.claims
                             .get(ref.getNamespace(), ref.getName())

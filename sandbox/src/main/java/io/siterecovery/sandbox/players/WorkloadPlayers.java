@@ -377,7 +377,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                         || (binder.reconcileVolume(volume.get())
                                 && (!(drbd instanceof DrbdWorld model)
                                         || new Provisioner(api, view, model)
-                                                .reclaim(volume.get())));
+                                                .reconcile(volume.get())));
             }
             VmKey claim = VmKey.parse(name);
             Optional<PersistentVolumeClaim> found =

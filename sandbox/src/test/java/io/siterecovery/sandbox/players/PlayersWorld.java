@@ -96,7 +96,16 @@ final class PlayersWorld implements AutoCloseable {
      * @param handle as LINSTOR's: the resource, and the number of its volume after a slash
      */
     void disk(String name, String handle) {
-        volume(name, handle, "linstor.csi.linbit.com", "linstor-r2");
+        disk(name, handle, Map.of());
+    }
+
+    /** Like {@link #disk}, but the volume is marked as the provisioner's, as its copies are. */
+    void provisionedDisk(String name) {
+        disk(name, name, Map.of("storage.kubernetes.io/csiProvisionerIdentity", "sandbox"));
+    }
+
+    private void disk(String name, String handle, Map<String, String> attributes) {
+        volume(name, handle, "linstor.csi.linbit.com", "linstor-r2", attributes);
         claim(name, "linstor-r2");
     }
 
@@ -112,6 +121,15 @@ final class PlayersWorld implements AutoCloseable {
     }
 
     void volume(String claim, String handle, String driver, String storageClass) {
+        volume(claim, handle, driver, storageClass, Map.of());
+    }
+
+    private void volume(
+            String claim,
+            String handle,
+            String driver,
+            String storageClass,
+            Map<String, String> attributes) {
         human.resource(
                         new PersistentVolumeBuilder()
                                 .withNewMetadata()
@@ -131,6 +149,7 @@ final class PlayersWorld implements AutoCloseable {
                                 .withNewCsi()
                                 .withDriver(driver)
                                 .withVolumeHandle(handle)
+                                .withVolumeAttributes(attributes)
                                 .endCsi()
                                 .endSpec()
                                 .build())

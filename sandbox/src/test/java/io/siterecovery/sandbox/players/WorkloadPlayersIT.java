@@ -343,6 +343,25 @@ class WorkloadPlayersIT {
         soon().until(() -> ready(one, host).equals("True"));
     }
 
+    @Test
+    void a_deleted_volume_of_the_provisioner_stays_until_its_claim_is_gone() {
+        one.provisionedDisk("disk-p");
+        var volume = one.human.persistentVolumes().withName("pv-disk-p");
+        soon().untilAsserted(
+                        () -> {
+                            assertThat(volume.get().getFinalizers())
+                                    .containsExactly("kubernetes.io/pv-protection");
+                            assertThat(volume.get().getStatus().getPhase()).isEqualTo("Bound");
+                        });
+
+        volume.delete();
+        soon().during(Duration.ofSeconds(5)).until(() -> volume.get() != null);
+        assertThat(volume.get().isMarkedForDeletion()).isTrue();
+
+        one.human.persistentVolumeClaims().inNamespace(PlayersWorld.NAMESPACE).delete();
+        soon().until(() -> volume.get() == null);
+    }
+
     private static void replicated(String resource, String... nodes) {
         drbd.resources().create(resource, 64L << 20, List.of(nodes), SYNC);
     }

@@ -189,10 +189,12 @@ class ClustersIT {
                             ResourceKind.PROTECTION_GROUP,
                             ResourceKind.VIRTUAL_MACHINE,
                             ResourceKind.POD,
-                            ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                            ResourceKind.PERSISTENT_VOLUME)) {
+                            ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
                 assertThat(clusters.list(site, kind)).as("%s at %s", kind, site).isEmpty();
             }
+            // A copy that the control plane has deleted keeps its finalizer for a moment.
+            ResourceKind volumes = ResourceKind.PERSISTENT_VOLUME;
+            await().untilAsserted(() -> assertThat(clusters.list(site, volumes)).isEmpty());
         }
     }
 }
