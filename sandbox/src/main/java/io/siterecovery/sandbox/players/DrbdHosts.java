@@ -103,6 +103,24 @@ public interface DrbdHosts extends AutoCloseable {
 
     default void detach(String node, String resource) {}
 
+    /** Empty if linstor-csi cannot add replicas to these hosts. */
+    default Optional<DisklessAccess> disklessAccess() {
+        return Optional.empty();
+    }
+
+    /** The diskless replicas that linstor-csi creates for attachments. */
+    interface DisklessAccess {
+
+        /** Whether the node is on and has DRBD's module. */
+        boolean isPossibleOn(String node);
+
+        /** Adds a diskless replica, unless the node has a replica. */
+        void grant(String node, String resource);
+
+        /** Removes the replica if {@link #grant} added it. */
+        void revoke(String node, String resource);
+    }
+
     /**
      * Opens the device for a guest that writes to it, which promotes it. Opening what is open
      * already changes nothing.

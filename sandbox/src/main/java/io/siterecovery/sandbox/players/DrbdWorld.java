@@ -387,6 +387,11 @@ public final class DrbdWorld implements DrbdHosts {
     }
 
     @Override
+    public Optional<DisklessAccess> disklessAccess() {
+        return Optional.of(linstor());
+    }
+
+    @Override
     public boolean lostQuorum(String node) {
         synchronized (kernels) {
             return kernels.resources.values().stream()

@@ -13,9 +13,9 @@ import java.util.stream.IntStream;
 /**
  * Destroyed hosts, and the {@code linstor} commands that replace their replicas. A destroyed
  * replica stays in its peers' configuration until {@code node lost}, even if a new host has the old
- * name.
+ * name. It also adds and removes the diskless replicas of attachments.
  */
-public final class LinstorNodes {
+public final class LinstorNodes implements DrbdHosts.DisklessAccess {
 
     private static final int API_ERROR = 10;
     private static final int USAGE_ERROR = 2;
@@ -52,6 +52,45 @@ public final class LinstorNodes {
     /** The properties that the CSI driver gave a resource definition. */
     Map<String, String> origin(String resource) {
         return origins.getOrDefault(resource, Map.of());
+    }
+
+    @Override
+    public boolean isPossibleOn(String node) {
+        synchronized (kernels) {
+            return kernels.nodes.get(node).runsDrbd();
+        }
+    }
+
+    @Override
+    public void grant(String node, String name) {
+        synchronized (kernels) {
+            ReplicatedResource resource = kernels.resources.get(name);
+            if (resource == null || isOn(resource, node) || !isPossibleOn(node)) {
+                return;
+            }
+            kernels.accountWrites();
+            Replica added = add(resource, node, false);
+            added.client = true;
+            added.temporary = true;
+            resource.bringUp(added);
+        }
+        kernels.changed(name);
+    }
+
+    @Override
+    public void revoke(String node, String name) {
+        synchronized (kernels) {
+            Replica replica = kernels.on(node, name).orElse(null);
+            if (replica == null || !replica.temporary || replica.open()) {
+                return;
+            }
+            kernels.accountWrites();
+            if (replica.up) {
+                replica.resource.goDown(replica);
+            }
+            remove(replica);
+        }
+        kernels.changed(name);
     }
 
     Output run(List<String> arguments) {
@@ -93,15 +132,16 @@ public final class LinstorNodes {
         if (online && lost.isEmpty()) {
             return Optional.of("Node '%s' is still connected.".formatted(node));
         }
-        for (Replica replica : lost) {
-            ReplicatedResource resource = replica.resource;
-            resource.replicas.remove(replica);
-            resource.replicas.forEach(
-                    peer -> peer.links.removeIf(link -> link.peer.equals(replica)));
-            resource.running().forEach(peer -> peer.setQuorum(QuorumCount.holds(peer)));
-            resource.event();
-        }
+        lost.forEach(LinstorNodes::remove);
         return Optional.empty();
+    }
+
+    private static void remove(Replica replica) {
+        ReplicatedResource resource = replica.resource;
+        resource.replicas.remove(replica);
+        resource.replicas.forEach(peer -> peer.links.removeIf(link -> link.peer.equals(replica)));
+        resource.running().forEach(peer -> peer.setQuorum(QuorumCount.holds(peer)));
+        resource.event();
     }
 
     private Optional<String> create(String node, String name) {

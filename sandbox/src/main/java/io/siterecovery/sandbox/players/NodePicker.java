@@ -26,9 +26,13 @@ final class NodePicker {
     /**
      * A node that takes the VMI and has each DRBD resource, with or without a disk. The scheduler
      * does not know where the replicas are, so among the nodes that the VMI prefers most, a
-     * diskless one comes first, then the least used.
+     * diskless one comes first, then the least used. A node that needs a new diskless replica comes
+     * last.
+     *
+     * @param local those of the resources that cannot get a diskless replica on demand
      */
-    Optional<String> pick(GenericKubernetesResource vmi, List<String> resources) {
+    Optional<String> pick(
+            GenericKubernetesResource vmi, List<String> resources, List<String> local) {
         NodeAffinities affinity = NodeAffinities.of(vmi);
         return view.nodes.all().stream()
                 .filter(n -> machines.contains(name(n)))
@@ -37,15 +41,11 @@ final class NodePicker {
                 .filter(affinity::allows)
                 .filter(n -> tolerated(n, KubeVirt.tolerations(vmi)))
                 .filter(n -> drbd.isPowered(name(n)))
-                .filter(
-                        n ->
-                                resources.stream()
-                                        .allMatch(
-                                                r ->
-                                                        drbd.hasDisk(name(n), r)
-                                                                || isClient(name(n), r)))
+                .filter(n -> hasAll(name(n), local))
+                .filter(n -> hasAll(name(n), resources) || canAttach(name(n)))
                 .min(
                         Comparator.comparingInt((Node n) -> -affinity.score(n))
+                                .thenComparing(n -> !hasAll(name(n), resources))
                                 .thenComparing(
                                         n ->
                                                 resources.stream()
@@ -57,6 +57,14 @@ final class NodePicker {
 
     private static String name(Node node) {
         return node.getMetadata().getName();
+    }
+
+    private boolean hasAll(String node, List<String> resources) {
+        return resources.stream().allMatch(r -> drbd.hasDisk(node, r) || isClient(node, r));
+    }
+
+    private boolean canAttach(String node) {
+        return drbd.disklessAccess().filter(access -> access.isPossibleOn(node)).isPresent();
     }
 
     private boolean isClient(String node, String resource) {

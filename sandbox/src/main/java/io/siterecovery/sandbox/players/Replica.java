@@ -37,6 +37,9 @@ final class Replica {
     /** A diskless node that was added to run the VM. */
     boolean client;
 
+    /** Created for an attachment, and removed with it. */
+    boolean temporary;
+
     /** What guests on this node were told is written. */
     long acknowledgedKib;
 

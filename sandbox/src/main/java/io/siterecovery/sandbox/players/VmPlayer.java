@@ -181,9 +181,11 @@ final class VmPlayer implements WorkQueue.Work {
             disks.add(new Disk(claim.get(), volume.get()));
         }
         Optional<Pod> pod = launcher.podOf(key, vmi);
+        List<Disk> local =
+                disks.stream().filter(d -> !Provisioner.isLinstorVolume(d.volume())).toList();
         Optional<String> node =
                 pod.map(p -> p.getSpec().getNodeName())
-                        .or(() -> picker.pick(vmi, existing(VolumeAttacher.volumes(disks))));
+                        .or(() -> picker.pick(vmi, existing(disks), existing(local)));
         if (node.isEmpty()) {
             String text = "no node takes it: not ready, tainted, or without a replica of its disks";
             return wait(key, vmi, "Unschedulable", text, "ErrorUnschedulable");
@@ -407,7 +409,8 @@ final class VmPlayer implements WorkQueue.Work {
         problems.set(key, object.getMetadata().getUid(), new Problem(reason, message, printable));
     }
 
-    private List<String> existing(List<DrbdVolume> volumes) {
+    private List<String> existing(List<Disk> disks) {
+        List<DrbdVolume> volumes = VolumeAttacher.volumes(disks);
         return volumes.stream().map(DrbdVolume::resource).distinct().filter(drbd::exists).toList();
     }
 

@@ -71,6 +71,10 @@ final class VolumeAttacher {
                         "Multi-Attach error for volume \"%s\": Volume is already exclusively attached to one node and can't be attached to another"
                                 .formatted(disk.volume().getMetadata().getName()));
             }
+            if (Provisioner.isLinstorVolume(disk.volume())) {
+                String resource = Disk.drbd(disk.volume()).orElseThrow().resource();
+                drbd.disklessAccess().ifPresent(access -> access.grant(node, resource));
+            }
             if (there.isEmpty()) {
                 calls.put(disk, api.create(PATH, body(vm, disk, node)));
             }
@@ -214,6 +218,7 @@ final class VolumeAttacher {
                 continue;
             }
             close(attachment);
+            removeDisklessReplica(attachment);
             calls.add(
                     api.delete(path(attachment), attachment.getMetadata().getUid())
                             .thenApply(a -> gone(attachment, a)));
@@ -307,6 +312,13 @@ final class VolumeAttacher {
                             close(new Opened(node, volume));
                             drbd.detach(node, volume.resource());
                         });
+    }
+
+    private void removeDisklessReplica(VolumeAttachment attachment) {
+        String node = attachment.getSpec().getNodeName();
+        annotation(attachment, VOLUME_ANNOTATION)
+                .map(volume -> DrbdVolume.parse(volume).resource())
+                .ifPresent(name -> drbd.disklessAccess().ifPresent(a -> a.revoke(node, name)));
     }
 
     private boolean isAttachedElsewhere(Disk disk, String node) {

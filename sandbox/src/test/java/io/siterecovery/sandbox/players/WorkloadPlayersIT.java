@@ -362,6 +362,28 @@ class WorkloadPlayersIT {
         soon().until(() -> volume.get() == null);
     }
 
+    @Test
+    void a_volume_of_the_provisioner_has_a_diskless_replica_while_it_is_attached() {
+        replicated("disk-r", "alpha", "bravo");
+        one.provisionedDisk("disk-r");
+        one.vm("vm-r", false, "disk-r");
+        one.patch(
+                "vm-r",
+                """
+                {"spec": {"running": true, "template": {"spec":
+                  {"nodeSelector": {"kubernetes.io/hostname": "alpha-2"}}}}}""");
+
+        soon().until(() -> one.runs("vm-r"));
+        assertThat(drbd.canWrite("alpha-2", "disk-r")).isTrue();
+        assertThat(drbd.hasDisk("alpha-2", "disk-r")).isFalse();
+
+        one.setRunning("vm-r", false);
+        soon().until(() -> one.isStopped("vm-r", "pv-disk-r"));
+        assertThat(drbd.hasReplica("alpha-2", "disk-r")).isFalse();
+        assertThat(drbd.resources().isConnected("alpha", "disk-r")).isTrue();
+        assertThat(drbd.lostBytes("disk-r")).isZero();
+    }
+
     private static void replicated(String resource, String... nodes) {
         drbd.resources().create(resource, 64L << 20, List.of(nodes), SYNC);
     }
