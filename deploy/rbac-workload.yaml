@@ -19,6 +19,10 @@ rules:
     resources: [namespaces]
     resourceNames: [kube-system]
     verbs: [get]
+  # The start guard: one label and three annotations on each namespace that has groups.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get, list, patch]
   # Marks, stops and starts VMs, and syncs VMs and their storage resources to the other site. delete: used only on its own
   # copies, when a VM leaves its group or a copy has to be replaced.
   - apiGroups: [kubevirt.io]
@@ -81,7 +85,7 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments]
     verbs: [list, watch]
-  # patch: removes DRBD's taints from target nodes (taintPolicy: Remove), and releases the nodes of a site that has come back.
+  # patch: removes DRBD's taints from target nodes (taintPolicy: Remove).
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch, patch]

@@ -6,7 +6,6 @@ metadata:
   namespace: site-recovery
 ---
 # get: reads its own Node, checks whether an unreachable agent's Node still exists, and finds the peers in this cluster.
-# list: after a reboot, finds the disks that are in use on other nodes.
 # patch: sets the taint and annotations of its own Node. RBAC cannot limit this to one Node; own-node.yaml does.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -15,18 +14,21 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [nodes]
-    verbs: [get, list, patch]
-  # After a reboot: which protected VMs are set to run, and which volumes they use.
+    verbs: [get, patch]
+  # After a reboot: whether each namespace with groups has a start guard, and has released this boot.
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectiongroups]
     verbs: [list]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [list]
+  # Only for agents of the previous release, which would remove their taint without these during a rolling upgrade.
   - apiGroups: [kubevirt.io]
     resources: [virtualmachines]
     verbs: [list]
   - apiGroups: [""]
-    resources: [persistentvolumes]
+    resources: [nodes, persistentvolumes]
     verbs: [list]
-  # Which other nodes are running, from their Leases in kube-node-lease.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list]

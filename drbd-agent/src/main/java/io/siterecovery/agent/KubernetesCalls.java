@@ -71,8 +71,15 @@ final class KubernetesCalls {
     static final class NotListable extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NotListable(String message) {
+        private final int status;
+
+        NotListable(String message, int status) {
             super(message);
+            this.status = status;
+        }
+
+        boolean isForbidden() {
+            return status == 403;
         }
     }
 
@@ -121,7 +128,8 @@ final class KubernetesCalls {
                                             + URLEncoder.encode(next, StandardCharsets.UTF_8));
             Response answer = metadataOnly ? listMetadata(query) : get(query);
             if (answer.status() == 403 || answer.status() == 404) {
-                throw new NotListable("GET " + path + " returned " + answer.reason());
+                throw new NotListable(
+                        "GET " + path + " returned " + answer.reason(), answer.status());
             }
             if (!answer.succeeded() || !answer.body().has("items")) {
                 throw new IOException("GET " + path + " returned " + answer.reason());

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the startup taint and the former-primary annotations that {@link NodeReadiness} decides
- * on. It makes one call at a time, reads the Node before each change, and retries failed calls. Its
- * state is confined to the loop; the calls run on a separate thread.
+ * Applies the start-up taint and the annotations that {@link NodeReadiness} decides on. It makes
+ * one call at a time, reads the Node before each change, and retries failed calls. Its state is
+ * confined to the loop; the calls run on a separate thread.
  */
 final class NodeGuard implements AutoCloseable {
 
@@ -92,7 +92,7 @@ final class NodeGuard implements AutoCloseable {
         this.kubernetes = new KubernetesCalls(access);
         this.untilTainted = new KubernetesCalls(access, FIRST_ATTEMPT);
         this.loop = loop;
-        this.readiness = new NodeReadiness(node, Instant.now(), config.notReadyLimit());
+        this.readiness = new NodeReadiness(Instant.now(), config.notReadyLimit());
         this.calls =
                 new ThreadPoolExecutor(
                         1,
@@ -144,15 +144,13 @@ final class NodeGuard implements AutoCloseable {
         DesiredState wish = readiness.decide(Instant.now());
         wish.warning().ifPresent(warning -> unsent = warning);
         boolean askForRelease =
-                !readiness.held().isEmpty()
+                readiness.awaitsRelease()
                         && Instant.now().isAfter(lastRead.plus(RELEASE_POLL_INTERVAL));
         boolean same =
                 done != null
                         && done.tainted() == wish.tainted()
-                        && isSame(wish.primaries(), done.primaries())
-                        && isSame(wish.nearby(), done.nearby())
-                        && isSame(wish.demoted(), done.demoted())
-                        && isSame(wish.unreleased(), done.unreleased());
+                        && (wish.primaries().isEmpty()
+                                || wish.primaries().equals(done.primaries()));
         // The taint comes before anything else.
         Set<String> unknownPeers = done == null ? Set.of() : readiness.unknownPeers();
         boolean survey = readiness.needsSurvey(Instant.now());
@@ -170,20 +168,14 @@ final class NodeGuard implements AutoCloseable {
             call(() -> locate(unknownPeers), null);
             return;
         }
-        if (survey) {
+        // The Node goes first, so that a survey that keeps failing delays no change or release.
+        if (survey && same && !askForRelease) {
             call(this::survey, null);
             return;
         }
         Warning warning = unsent;
-        // A release that is older than the agent's start is ignored, because its age is unknown.
-        Set<String> open = done == null ? Set.of() : readiness.held();
-        KubernetesCalls api = done == null ? untilTainted : kubernetes;
-        call(() -> applyToNode(api, wish, warning, open), warning);
-    }
-
-    /** Whether an annotation needs no write. */
-    private static boolean isSame(Optional<Set<String>> wished, Optional<Set<String>> written) {
-        return wished.isEmpty() || wished.equals(written);
+        boolean isFirstRead = done == null;
+        call(() -> applyToNode(wish, warning, isFirstRead), warning);
     }
 
     private void call(Supplier<Outcome> work, @Nullable Warning sent) {
@@ -203,10 +195,10 @@ final class NodeGuard implements AutoCloseable {
         loop.execute(this::firstAttemptEnded);
         switch (outcome) {
             case Outcome.Done(NodeObject read, DesiredState wish) -> {
-                Set<String> released = done == null ? Set.of() : read.released();
-                if (done == null && read.hasRebooted(bootId)) {
-                    readiness.nodeRebooted();
+                if (done == null) {
+                    readiness.nodeRead(read.primaries(), read.hasRebooted(bootId));
                 }
+                readiness.release(read.released(bootId, done == null));
                 if (done == null || done.tainted() != wish.tainted()) {
                     LOG.atInfo()
                             .addKeyValue("node", node)
@@ -220,7 +212,6 @@ final class NodeGuard implements AutoCloseable {
                 if (sent != null && sent.equals(unsent)) {
                     unsent = null;
                 }
-                readiness.nodeRead(read.memory(), released);
                 reconcile();
             }
             case Outcome.Located(var peers) -> {
@@ -256,14 +247,13 @@ final class NodeGuard implements AutoCloseable {
 
     private Outcome survey() {
         try {
-            return new Outcome.Surveyed(new SiteSurveyor(kubernetes).read(Instant.now()));
+            return new Outcome.Surveyed(SiteSurveyor.read(kubernetes, bootId));
         } catch (KubernetesCalls.NotListable e) {
-            LOG.atWarn()
-                    .addKeyValue("node", node)
-                    .addKeyValue("reason", e.getMessage())
-                    .log(
-                            "cannot list protected VMs, so the startup taint depends on DRBD state alone; upgrade the drbd-agent chart");
-            return new Outcome.Surveyed(SiteSurvey.EMPTY);
+            // A cluster without the CRDs has no groups. Without permission, nothing is known.
+            return new Outcome.Surveyed(
+                    e.isForbidden()
+                            ? new SiteSurvey(Set.of(), Set.of("(all; upgrade the agent's role)"))
+                            : SiteSurvey.RELEASED);
         } catch (IOException e) {
             return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
         } catch (InterruptedException e) {
@@ -300,13 +290,8 @@ final class NodeGuard implements AutoCloseable {
         }
     }
 
-    /**
-     * Applies the desired state to the Node.
-     *
-     * @param held resources that can still be released; a release of others is removed
-     */
-    private Outcome applyToNode(
-            KubernetesCalls api, DesiredState wish, @Nullable Warning warning, Set<String> held) {
+    private Outcome applyToNode(DesiredState wish, @Nullable Warning warning, boolean isFirstRead) {
+        KubernetesCalls api = isFirstRead ? untilTainted : kubernetes;
         try {
             Response answer = new Response(0, JsonNodeFactory.instance.missingNode());
             for (int i = 0; i < CONFLICTS; i++) {
@@ -315,7 +300,7 @@ final class NodeGuard implements AutoCloseable {
                     return new Outcome.Failed(answer.reason());
                 }
                 NodeObject read = new NodeObject(answer.body());
-                var patch = read.patch(wish, held, bootId);
+                var patch = read.patch(wish, bootId, isFirstRead);
                 if (patch.isPresent()) {
                     answer = api.patch("/api/v1/nodes/" + node, patch.get());
                 }
@@ -374,7 +359,6 @@ final class NodeGuard implements AutoCloseable {
         return switch (matter) {
             case OPENED -> "DRBDNotConnected";
             case PEERS_UNSEEN -> "DRBDPeersUnseen";
-            case IN_USE_ELSEWHERE -> "DRBDInUseElsewhere";
             case UNCONFIRMED -> "ActiveSiteUnconfirmed";
         };
     }
@@ -388,19 +372,21 @@ final class NodeGuard implements AutoCloseable {
                                                 ? entry.getValue()
                                                 : entry.getKey() + " (" + entry.getValue() + ")")
                         .collect(Collectors.joining("; "));
-        if (warning.kind() == WarningReason.OPENED) {
-            return "Removed taint %s although some DRBD resources are not connected: %s"
-                    .formatted(NodeObject.TAINT, resources);
-        }
-        return ("Keeping taint %s because VMs that use these DRBD resources may be running at the other site: %s."
-                        + " The control plane releases the resources of protected VMs once those VMs are"
-                        + " stopped at this site. For any others, make sure that no VM at this site will start with them,"
-                        + " then run: kubectl annotate node %s %s=%s --overwrite")
-                .formatted(
-                        NodeObject.TAINT,
-                        resources,
-                        node,
-                        NodeObject.RELEASE,
-                        String.join(",", new TreeSet<>(warning.reasons().keySet())));
+        String release = "kubectl annotate node %s %s=".formatted(node, NodeObject.RELEASE);
+        return switch (warning.kind()) {
+            case OPENED ->
+                    "Removed taint %s although some DRBD resources are not connected: %s"
+                            .formatted(NodeObject.TAINT, resources);
+            case PEERS_UNSEEN ->
+                    "Keeping taint %s because other nodes at this site may have newer data of these DRBD resources: %s. Bring those nodes back. To use the data on this node instead, run: %s%s --overwrite"
+                            .formatted(
+                                    NodeObject.TAINT,
+                                    resources,
+                                    release,
+                                    String.join(",", new TreeSet<>(warning.reasons().keySet())));
+            case UNCONFIRMED ->
+                    "Keeping taint %s until the control plane confirms that the protected VMs of these namespaces have not failed over: %s. If it is down, stop the VMs here that run at the other site, then run: %s'*' --overwrite"
+                            .formatted(NodeObject.TAINT, resources, release);
+        };
     }
 }

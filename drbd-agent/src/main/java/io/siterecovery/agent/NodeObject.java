@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
-import io.siterecovery.agent.core.NodeReadiness.Memory;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,31 +18,36 @@ record NodeObject(JsonNode json) {
 
     static final String TAINT = "siterecovery.trilio.io/not-ready";
     static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
-    static final String NEARBY = "siterecovery.trilio.io/drbd-primaries-nearby";
-    static final String DEMOTED = "siterecovery.trilio.io/drbd-demoted";
     static final String RELEASE = "siterecovery.trilio.io/drbd-release";
-    static final String UNRELEASED = "siterecovery.trilio.io/drbd-unreleased";
 
     /** The boot ID of the node when the agent last removed the taint. */
     static final String UNTAINTED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
 
-    /** The taint's value while the control plane has to release resources. */
-    static final String AWAITS_RELEASE = "unreleased";
+    /** Annotations of earlier releases, which are removed. */
+    private static final List<String> OBSOLETE =
+            List.of(
+                    "siterecovery.trilio.io/drbd-primaries-nearby",
+                    "siterecovery.trilio.io/drbd-demoted",
+                    "siterecovery.trilio.io/drbd-unreleased");
 
     private static final String NO_SCHEDULE = "NoSchedule";
 
-    /** The state that a previous run of the agent stored in annotations. */
-    Memory memory() {
-        return new Memory(
-                names(annotation(PRIMARIES)),
-                names(annotation(NEARBY)),
-                names(annotation(DEMOTED)),
-                names(annotation(UNRELEASED)));
+    /** The resources that were Primary here, according to the agent's previous run. */
+    Set<String> primaries() {
+        return names(annotation(PRIMARIES));
     }
 
-    /** Resources that the control plane or a user released; {@code *} for all. */
-    Set<String> released() {
-        return names(annotation(RELEASE));
+    /**
+     * The resources that a user has released; {@code *} for the whole node.
+     *
+     * @param isFirstRead whether the value may be older than this boot, so that it counts only if
+     *     it names the boot
+     */
+    Set<String> released(String bootId, boolean isFirstRead) {
+        if (!bootId.isEmpty() && annotation(RELEASE).contains(bootId)) {
+            return Set.of("*");
+        }
+        return isFirstRead ? Set.of() : names(annotation(RELEASE));
     }
 
     /**
@@ -55,81 +60,47 @@ record NodeObject(JsonNode json) {
                 && !annotation(UNTAINTED_BOOT).equals(bootId);
     }
 
-    /** Whether the agent has removed the taint during the boot that the kubelet reports. */
-    boolean isOpenSinceBoot() {
-        return !tainted()
-                && !annotation(UNTAINTED_BOOT).isEmpty()
-                && annotation(UNTAINTED_BOOT).equals(json.at("/status/nodeInfo/bootID").asText());
-    }
-
     String uid() {
         return json.at("/metadata/uid").asText("");
     }
 
     boolean tainted() {
-        return value().isPresent();
-    }
-
-    /** The value of our taint; absent without the taint. */
-    private Optional<String> value() {
-        for (JsonNode taint : json.at("/spec/taints")) {
-            if (isOurs(taint)) {
-                return Optional.of(taint.path("value").asText(""));
-            }
-        }
-        return Optional.empty();
+        return json.at("/spec/taints").valueStream().anyMatch(NodeObject::isOurs);
     }
 
     /**
-     * The JSON patch for the desired state; empty if nothing has to change.
-     *
-     * @param held resources for which a release still has an effect
+     * The JSON patch for the desired state; empty if nothing has to change. A release of the whole
+     * node becomes the boot ID, which the start guard accepts. Any other release is removed.
      */
-    Optional<ArrayNode> patch(DesiredState wish, Set<String> held, String bootId) {
-        Optional<String> value =
-                !wish.tainted()
-                        ? Optional.empty()
-                        : wish.unreleased().orElse(Set.of()).isEmpty()
-                                ? Optional.of("")
-                                : Optional.of(AWAITS_RELEASE);
+    Optional<ArrayNode> patch(DesiredState wish, String bootId, boolean isFirstRead) {
         ArrayNode operations = JsonNodeFactory.instance.arrayNode();
         operation(operations, "test", "/metadata/resourceVersion")
                 .set("value", json.at("/metadata/resourceVersion"));
-        if (!value.equals(value())) {
-            operation(operations, "add", "/spec/taints").set("value", taints(value));
+        if (wish.tainted() != tainted()) {
+            operation(operations, "add", "/spec/taints").set("value", taints(wish.tainted()));
         }
-        ObjectNode annotations = annotations();
+        ObjectNode annotations = annotations().remove(OBSOLETE);
         wish.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
-        wish.nearby().ifPresent(names -> annotate(annotations, NEARBY, names));
-        wish.demoted().ifPresent(names -> annotate(annotations, DEMOTED, names));
-        wish.unreleased().ifPresent(names -> annotate(annotations, UNRELEASED, names));
         if (!wish.tainted() && !bootId.isEmpty()) {
             annotations.put(UNTAINTED_BOOT, bootId);
         }
-        Set<String> meaningful = released();
-        if (meaningful.removeIf(
-                name -> !held.contains(name) && (!name.equals("*") || held.isEmpty()))) {
-            annotate(annotations, RELEASE, meaningful);
-        }
+        boolean isReleased = !bootId.isEmpty() && released(bootId, isFirstRead).contains("*");
+        annotate(annotations, RELEASE, isReleased ? Set.of(bootId) : Set.of());
         if (!annotations.equals(annotations())) {
             operation(operations, "add", "/metadata/annotations").set("value", annotations);
         }
         return operations.size() > 1 ? Optional.of(operations) : Optional.empty();
     }
 
-    private ArrayNode taints(Optional<String> value) {
+    private ArrayNode taints(boolean withOurs) {
         ArrayNode taints = JsonNodeFactory.instance.arrayNode();
         for (JsonNode taint : json.at("/spec/taints")) {
             if (!isOurs(taint)) {
                 taints.add(taint);
             }
         }
-        if (value.isPresent()) {
-            ObjectNode taint = taints.addObject().put("key", TAINT);
-            if (!value.get().isEmpty()) {
-                taint.put("value", value.get());
-            }
-            taint.put("effect", NO_SCHEDULE);
+        if (withOurs) {
+            taints.addObject().put("key", TAINT).put("effect", NO_SCHEDULE);
         }
         return taints;
     }

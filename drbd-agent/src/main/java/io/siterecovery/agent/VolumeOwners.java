@@ -111,7 +111,7 @@ final class VolumeOwners {
                         true,
                         vm ->
                                 vm.at("/metadata/annotations")
-                                        .path(SiteSurveyor.FENCING_TOKEN)
+                                        .path("siterecovery.trilio.io/claim")
                                         .asText()
                                         .startsWith(sender.deployment() + "/"))) {
             confirmed.add(sender);
@@ -120,7 +120,7 @@ final class VolumeOwners {
     }
 
     /** The DRBD Operator's volumes are local ones, and name their resource in an annotation. */
-    static String resourceOf(JsonNode volume) {
+    private static String resourceOf(JsonNode volume) {
         if (volume.path("spec").has("local")) {
             return volume.at("/metadata/annotations").path("drbd.io/resource").asText();
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
-import io.siterecovery.agent.core.NodeReadiness.Memory;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,19 +17,13 @@ class NodeObjectTest {
 
     /** The state of an agent that has just started. */
     private static final DesiredState UNKNOWN =
-            new DesiredState(
-                    true,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
+            new DesiredState(true, Optional.empty(), Optional.empty());
 
     @Test
     void a_node_without_taints_is_closed_with_one_of_ours() throws JsonProcessingException {
         NodeObject node = node("{}", "{}");
         assertPatch(
-                node.patch(UNKNOWN, Set.of(), ""),
+                node.patch(UNKNOWN, "", false),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/spec/taints", "value":
@@ -52,7 +46,7 @@ class NodeObjectTest {
                         """);
         assertThat(node.tainted()).isTrue();
         assertPatch(
-                node.patch(open(), Set.of(), ""),
+                node.patch(open(), "", false),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/spec/taints", "value": [
@@ -69,44 +63,17 @@ class NodeObjectTest {
                 node(
                         "{\"annotations\": {\"siterecovery.trilio.io/drbd-primaries\": \"r0\"}}",
                         "{}");
-        assertThat(node.patch(open("r0"), Set.of(), "")).isEmpty();
+        assertThat(node.patch(open("r0"), "", false)).isEmpty();
     }
 
     @Test
-    void the_taint_and_an_annotation_tell_the_control_plane_what_it_has_to_release()
+    void a_node_that_the_last_release_has_tainted_keeps_its_taint_and_loses_the_old_annotations()
             throws JsonProcessingException {
         NodeObject node =
                 node(
-                        "{}",
                         """
-                        {"taints": [
-                          {"key": "siterecovery.trilio.io/not-ready", "effect": "NoSchedule"}]}
-                        """);
-        DesiredState held =
-                new DesiredState(
-                        true,
-                        names("r0", "r1"),
-                        names("r2"),
-                        names("r3"),
-                        names("r0"),
-                        Optional.empty());
-        String expected =
-                """
-                [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
-                 {"op": "add", "path": "/spec/taints", "value":
-                    [{"key": "siterecovery.trilio.io/not-ready", "value": "unreleased",
-                      "effect": "NoSchedule"}]},
-                 {"op": "add", "path": "/metadata/annotations", "value":
-                    {"siterecovery.trilio.io/drbd-primaries": "r0,r1",
-                     "siterecovery.trilio.io/drbd-primaries-nearby": "r2",
-                     "siterecovery.trilio.io/drbd-demoted": "r3",
-                     "siterecovery.trilio.io/drbd-unreleased": "r0"}}]
-                """;
-        assertPatch(node.patch(held, Set.of(), ""), expected);
-        NodeObject written =
-                node(
-                        """
-                        {"annotations": {"siterecovery.trilio.io/drbd-primaries": "r0,r1",
+                        {"annotations": {"siterecovery.trilio.io/drbd-primaries": "r0, r1,",
+                                         "siterecovery.trilio.io/drbd-opened-boot": "boot-1",
                                          "siterecovery.trilio.io/drbd-primaries-nearby": "r2",
                                          "siterecovery.trilio.io/drbd-demoted": "r3",
                                          "siterecovery.trilio.io/drbd-unreleased": "r0"}}
@@ -115,16 +82,15 @@ class NodeObjectTest {
                         {"taints": [{"key": "siterecovery.trilio.io/not-ready",
                                      "value": "unreleased", "effect": "NoSchedule"}]}
                         """);
-        assertThat(written.memory())
-                .isEqualTo(
-                        new Memory(Set.of("r0", "r1"), Set.of("r2"), Set.of("r3"), Set.of("r0")));
-        assertThat(written.patch(held, Set.of(), "")).isEmpty();
+        assertThat(node.primaries()).containsExactly("r0", "r1");
+        assertThat(node.hasRebooted("boot-2")).isTrue();
         assertPatch(
-                written.patch(UNKNOWN, Set.of(), ""),
+                node.patch(UNKNOWN, "boot-2", true),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
-                 {"op": "add", "path": "/spec/taints", "value":
-                    [{"key": "siterecovery.trilio.io/not-ready", "effect": "NoSchedule"}]}]
+                 {"op": "add", "path": "/metadata/annotations", "value":
+                    {"siterecovery.trilio.io/drbd-primaries": "r0, r1,",
+                     "siterecovery.trilio.io/drbd-opened-boot": "boot-1"}}]
                 """);
     }
 
@@ -132,7 +98,7 @@ class NodeObjectTest {
     void the_memory_is_an_annotation_beside_those_of_others() throws JsonProcessingException {
         NodeObject node = node("{\"annotations\": {\"a\": \"b\"}}", "{}");
         assertPatch(
-                node.patch(open("r0"), Set.of(), ""),
+                node.patch(open("r0"), "", false),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/metadata/annotations", "value":
@@ -141,30 +107,41 @@ class NodeObjectTest {
     }
 
     @Test
-    void a_release_is_read_and_cleared_once_it_means_nothing_any_more()
-            throws JsonProcessingException {
-        NodeObject node =
-                node(
-                        """
-                        {"annotations": {
-                          "siterecovery.trilio.io/drbd-primaries": "r0, r1,",
-                          "siterecovery.trilio.io/drbd-release": "r0,r7"}}
-                        """,
-                        "{}");
-        assertThat(node.memory().own()).containsExactlyInAnyOrder("r0", "r1");
-        assertThat(node.released()).containsExactly("r0", "r7");
-        assertPatch(
-                node.patch(open(), Set.of("r0"), ""),
+    void a_release_of_the_whole_node_becomes_its_boot_id() throws JsonProcessingException {
+        String expected =
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/metadata/annotations", "value":
-                    {"siterecovery.trilio.io/drbd-release": "r0"}}]
-                """);
+                    {"siterecovery.trilio.io/drbd-release": "boot-2"}}]
+                """;
+        assertThat(released("*").released("boot-2", false)).containsExactly("*");
+        assertPatch(released("*").patch(UNKNOWN, "boot-2", false), expected);
+        assertThat(released("boot-7 boot-2").released("boot-2", true)).containsExactly("*");
+        assertPatch(released("boot-7 boot-2").patch(UNKNOWN, "boot-2", true), expected);
+    }
+
+    @Test
+    void a_release_that_may_be_older_than_the_boot_is_removed() throws JsonProcessingException {
+        assertThat(released("r0,r7").released("boot-2", false)).containsExactly("r0", "r7");
+        for (String stale : List.of("*", "r0,r7", "boot-1")) {
+            assertThat(released(stale).released("boot-2", true)).isEmpty();
+            assertPatch(
+                    released(stale).patch(UNKNOWN, "boot-2", true),
+                    """
+                    [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
+                     {"op": "add", "path": "/metadata/annotations", "value": {}}]
+                    """);
+        }
+    }
+
+    private static NodeObject released(String value) throws JsonProcessingException {
+        return node(
+                "{\"annotations\": {\"siterecovery.trilio.io/drbd-release\": \"" + value + "\"}}",
+                "{\"taints\": [{\"key\": \"siterecovery.trilio.io/not-ready\", \"effect\": \"NoSchedule\"}]}");
     }
 
     private static DesiredState open(String... primaries) {
-        return new DesiredState(
-                false, names(primaries), names(), names(), names(), Optional.empty());
+        return new DesiredState(false, names(primaries), Optional.empty());
     }
 
     private static Optional<Set<String>> names(String... names) {

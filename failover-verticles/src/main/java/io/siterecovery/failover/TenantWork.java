@@ -27,6 +27,7 @@ import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.groups.ReplicaAffinities;
 import io.siterecovery.failover.groups.Selectors;
+import io.siterecovery.failover.guard.StartGuards;
 import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.plans.RecoveryPlans;
 import io.siterecovery.failover.plans.RecoveryRuns;
@@ -144,7 +145,8 @@ public final class TenantWork {
                         this::defer,
                         this::everythingChanged);
         ProtectionGroups groups = new ProtectionGroups(services);
-        definitions = new Definitions(services, groups::compared);
+        StartGuards guards = new StartGuards(services);
+        definitions = new Definitions(services, groups::compared, guards::covering);
         failovers = new Failovers(services);
         watches = new NamespaceWatches(ports, view, executor);
         // Failovers come first because users are waiting for them.
@@ -154,6 +156,7 @@ public final class TenantWork {
                         new Zones(services),
                         new OutageReads(services),
                         new FenceRepair(services),
+                        guards,
                         groups,
                         new DnsRecords(services),
                         new NetworkWatcher(services, watches),

@@ -5,15 +5,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.StartGuard;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * Removes individual VMs from a site's fence; all other VMs stay fenced. The policy binding that
- * restricts writes to the control plane is deleted for the duration of the edit. If pgctl dies
- * before restoring it, the control plane restores it.
+ * Removes individual VMs from a site's fence and start guard; all other VMs stay fenced. The policy
+ * binding that restricts writes to the control plane is deleted for the duration of the edit. If
+ * pgctl dies before restoring it, the control plane restores it.
  */
 final class FenceOverride {
     private static final List<String> VERSIONS = List.of("v1", "v1beta1");
@@ -38,6 +40,31 @@ final class FenceOverride {
         } finally {
             restore.run();
         }
+    }
+
+    /** Takes VMs out of their namespace's start guard. The control plane adds them again. */
+    static void unguard(ApiServer api, String deployment, String namespace, List<String> vms) {
+        ObjectEdits.edit(
+                api,
+                ApiServer.path(ResourceKind.NAMESPACE, null, namespace),
+                object ->
+                        StartGuard.of(deployment, object)
+                                .ifPresent(
+                                        guard ->
+                                                object.withObject("/metadata/annotations")
+                                                        .put(
+                                                                StartGuard.vmsKey(deployment),
+                                                                guard.vms().stream()
+                                                                        .filter(
+                                                                                vm ->
+                                                                                        !vms
+                                                                                                .contains(
+                                                                                                        vm))
+                                                                        .sorted()
+                                                                        .collect(
+                                                                                Collectors.joining(
+                                                                                        ",")))),
+                _ -> false);
     }
 
     /** Returns the action that restores the binding. */

@@ -220,6 +220,11 @@ final class ForceStartCommand implements Callable<Integer> {
         Map<String, Map<String, List<String>>> fenced = new TreeMap<>();
         for (ForceStartPlan plan : plans) {
             GroupAtSite at = plan.at();
+            FenceOverride.unguard(
+                    api,
+                    at.newestToken().orElseThrow().deployment(),
+                    at.group().namespace(),
+                    plan.takenOver());
             plan.takenOver().stream()
                     .filter(at::isFenced)
                     .forEach(

@@ -60,18 +60,19 @@ public final class ApiGroups {
      */
     public static final String ORDERED_BY = PREFIX + "ordered-by";
 
-    /**
-     * Taint that the node agent sets on a Node after a restart. With the value {@link #UNRELEASED},
-     * it stays until the control plane releases the node's DRBD resources.
-     */
+    /** Taint that the node agent sets on a Node after a restart, until DRBD is ready. */
     public static final String NODE_NOT_READY = PREFIX + "not-ready";
 
+    /** A value of that taint, which only earlier node agents set. */
     public static final String UNRELEASED = "unreleased";
 
-    /** On a Node: DRBD resources that the control plane has to release, separated by commas. */
+    /** An annotation of a Node, which only earlier node agents set. */
     public static final String DRBD_UNRELEASED = PREFIX + "drbd-unreleased";
 
-    /** On a Node: DRBD resources that its node agent need not wait for, separated by commas. */
+    /**
+     * Set by users on a Node: DRBD resources that its node agent need not wait for, separated by
+     * commas. Its boot ID, or {@code *}, also releases that boot from the {@link StartGuard}.
+     */
     public static final String DRBD_RELEASE = PREFIX + "drbd-release";
 
     /** On a copy, or an object made from an alias: uid of the original. */

@@ -10,7 +10,8 @@ import java.util.List;
  * The admission policies of one deployment on a workload cluster. The first denies starting or
  * creating a VM that is listed in its namespace's {@link ApiGroups#FENCE} ConfigMap; halting it is
  * still allowed. The second lets only the deployment's account modify that ConfigMap, except when
- * its namespace is being deleted. The others are {@link OrdererPolicy} and {@link MigrationPolicy}.
+ * its namespace is being deleted. The others are {@link OrdererPolicy}, {@link MigrationPolicy} and
+ * {@link StartGuardPolicy}.
  *
  * <p>They are installed up front, because a new policy takes a second to become effective, whereas
  * a change to the ConfigMap applies to the next write. The deployment's account is not exempt,
@@ -44,7 +45,9 @@ public final class FencePolicy {
                         binding(guard),
                         binding(orderer),
                         MigrationPolicy.policy(migration, namespaces),
-                        MigrationPolicy.binding(migration));
+                        bindingToAll(migration),
+                        StartGuardPolicy.policy(deployment, namespaces),
+                        bindingToAll(StartGuardPolicy.name(deployment)));
         for (PolicyObject policy : all) {
             policy.object()
                     .withObject("/metadata/labels")
@@ -177,6 +180,17 @@ public final class FencePolicy {
         ObjectNode spec = binding.putObject("spec").put("policyName", name);
         spec.putArray("validationActions").add("Deny").add("Audit");
         return new PolicyObject(ResourceKind.ADMISSION_POLICY_BINDING, binding);
+    }
+
+    /** A binding whose parameters are all objects of the policy's kind, one after the other. */
+    private static PolicyObject bindingToAll(String name) {
+        PolicyObject binding = binding(name);
+        binding.object()
+                .withObject("/spec")
+                .putObject("paramRef")
+                .put("parameterNotFoundAction", "Allow")
+                .putObject("selector");
+        return binding;
     }
 
     static ArrayNode constraints(ObjectNode spec, List<String> namespaces) {

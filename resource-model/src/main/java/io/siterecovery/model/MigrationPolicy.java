@@ -45,16 +45,5 @@ final class MigrationPolicy {
         return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
     }
 
-    /** The groups of the VM's namespace are the parameters, one after the other. */
-    static PolicyObject binding(String name) {
-        PolicyObject binding = FencePolicy.binding(name);
-        binding.object()
-                .withObject("/spec")
-                .putObject("paramRef")
-                .put("parameterNotFoundAction", "Allow")
-                .putObject("selector");
-        return binding;
-    }
-
     private MigrationPolicy() {}
 }

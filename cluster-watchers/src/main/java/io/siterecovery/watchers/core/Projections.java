@@ -133,7 +133,8 @@ public final class Projections {
                                     .toList(),
                             labels(object),
                             HostProjection.cpuCapabilities(object.getMetadata().getLabels()),
-                            HostProjection.allocatable(tree));
+                            HostProjection.allocatable(tree),
+                            tree.at("status", "nodeInfo", "bootID").textOr(""));
             case VOLUME_ATTACHMENT ->
                     new VolumeAttachmentFact(
                             meta,

@@ -15,7 +15,7 @@ import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.group.GroupDecision;
 import io.siterecovery.failover.core.group.GroupPolicy;
 import io.siterecovery.failover.core.group.model.GroupObservation;
-import io.siterecovery.failover.core.group.power.NodeRelease;
+import io.siterecovery.failover.core.group.power.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -24,7 +24,6 @@ import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunObservation;
 import io.siterecovery.failover.core.plan.RunPolicy;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** The decisions that the simulator can replace one by one, to plant a bug in each. */
@@ -45,9 +44,9 @@ public interface Decisions {
 
     GroupDecision group(GroupObservation observed);
 
-    /** See {@link NodeRelease#of}. */
-    Map<String, Set<String>> release(
-            GroupObservation observed, ClusterId cluster, Set<String> unreleased);
+    /** See {@link BootRelease#of}. */
+    BootRelease release(
+            GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard);
 
     AutomaticResponse.Result respond(AutomaticResponse.Observed observed);
 
@@ -89,9 +88,9 @@ public interface Decisions {
         }
 
         @Override
-        public Map<String, Set<String>> release(
-                GroupObservation observed, ClusterId cluster, Set<String> unreleased) {
-            return NodeRelease.of(observed, cluster, unreleased);
+        public BootRelease release(
+                GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
+            return BootRelease.of(observed, cluster, vms, isNewGuard);
         }
 
         @Override

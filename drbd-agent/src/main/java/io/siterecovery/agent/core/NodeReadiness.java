@@ -1,6 +1,5 @@
 package io.siterecovery.agent.core;
 
-import io.siterecovery.agent.core.FormerPrimaries.Hold;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
@@ -10,82 +9,53 @@ import io.siterecovery.events.drbd.Word;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how long a node stays tainted against new pods after it starts.
  *
  * <p>The taint is removed when every resource is Connected, or with a warning after a timeout. It
- * stays indefinitely while a resource that was Primary at this site may be in use at the other one:
- * see {@link FormerPrimaries} and, after a reboot, {@link UnconfirmedVms}.
+ * stays longer for {@link FormerPrimaries}, and after a reboot where it has to stand in for the
+ * start guard.
  */
 public final class NodeReadiness {
 
     /** If no new resource appears for this long, the list of resources is considered complete. */
     static final Duration SETTLED = Duration.ofSeconds(10);
 
-    /**
-     * The state that a previous run of the agent stored on the Node.
-     *
-     * @param own resources that were Primary on this node
-     * @param nearby resources that were Primary on other nodes of this cluster
-     * @param demoted resources that were last Primary at this site, and are Secondary
-     * @param moved resources among these that the other site had taken over
-     */
-    public record Memory(
-            Set<String> own, Set<String> nearby, Set<String> demoted, Set<String> moved) {
-        public Memory {
-            own = Set.copyOf(own);
-            nearby = Set.copyOf(nearby);
-            demoted = Set.copyOf(demoted);
-            moved = Set.copyOf(moved);
-        }
-    }
+    /** Also longer than a new admission policy needs to take effect. */
+    private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
     /**
-     * The desired state of the node. An absent set of names is unknown, and leaves its annotation
-     * unchanged.
+     * The desired state of the node.
      *
      * @param tainted whether the taint is set
-     * @param primaries resources that are Primary on this node, or were and keep it tainted
-     * @param nearby the same for the other nodes of this cluster
-     * @param demoted other resources that were last Primary at this site
-     * @param unreleased resources among these that the control plane can release
+     * @param primaries resources that are Primary on this node, or were and keep it tainted; absent
+     *     while that is unknown, which leaves the annotation unchanged
      * @param warning to publish now
      */
     public record DesiredState(
-            boolean tainted,
-            Optional<Set<String>> primaries,
-            Optional<Set<String>> nearby,
-            Optional<Set<String>> demoted,
-            Optional<Set<String>> unreleased,
-            Optional<Warning> warning) {}
+            boolean tainted, Optional<Set<String>> primaries, Optional<Warning> warning) {}
 
     /** The subject of a warning. */
     public enum WarningReason {
         /** The taint is removed although some resources are not connected. */
         OPENED,
-        /**
-         * The taint stays because former Primaries may be in use on peers that have not connected.
-         */
+        /** The taint stays because former Primaries may have newer data on other nodes. */
         PEERS_UNSEEN,
-        /** The taint stays because former Primaries are in use at the other site. */
-        IN_USE_ELSEWHERE,
-        /** The taint stays because VMs that are set to run here may have failed over. */
+        /** The taint stays because no start guard holds back VMs that may have failed over. */
         UNCONFIRMED
     }
 
     /**
      * A warning about the taint.
      *
-     * @param reasons by resource
+     * @param reasons by resource, or for {@code UNCONFIRMED} by namespace
      */
     public record Warning(WarningReason kind, Map<String, String> reasons) {
         public Warning {
@@ -95,78 +65,82 @@ public final class NodeReadiness {
 
     private final Instant started;
     private final Duration limit;
-    private final PeerSites sites;
-    private final FormerPrimaries former;
-    private final NearbyPrimaries nearby;
-    private final DemotedResources lastHere;
-    private final UnconfirmedVms unconfirmed = new UnconfirmedVms();
+    private final FormerPrimaries former = new FormerPrimaries();
     private final Set<String> warnedOf = new TreeSet<>();
     private @Nullable Set<String> expected;
+    private @Nullable SiteSurvey survey;
+    private Instant surveyedAt = Instant.EPOCH;
+    private Set<String> unguarded = Set.of();
     private Set<String> primaries = Set.of();
     private Map<String, String> unconnected = Map.of();
     private Set<String> present = Set.of();
-    private Set<String> peers = Set.of();
-    private List<DrbdResourceState> latest = List.of();
     private Instant appeared;
+    private boolean nodeIsKnown;
+    private boolean rebooted;
+    private boolean releasedByUser;
     private boolean complete;
     private boolean moduleIsMissing;
     private boolean open;
 
-    public NodeReadiness(String node, Instant started, Duration limit) {
+    public NodeReadiness(Instant started, Duration limit) {
         this.started = started;
         this.limit = limit;
-        this.sites = new PeerSites(node);
-        this.former = new FormerPrimaries(node, sites);
-        this.nearby = new NearbyPrimaries(sites);
-        this.lastHere = new DemotedResources(sites);
         this.appeared = started;
     }
 
     /**
-     * Takes in the Node's annotations.
+     * Takes in what a previous run of the agent stored on the Node.
      *
-     * @param before the state from a previous run; only the first call has an effect
-     * @param released resources that the control plane or a user has released since the agent
-     *     started
+     * @param formerPrimaries resources that were Primary on this node
+     * @param hasRebooted whether the node has booted since the taint was last removed
      */
-    public void nodeRead(Memory before, Set<String> released) {
-        if (!former.areKnown()) {
-            former.remember(before);
-            lastHere.remember(before.own());
-            lastHere.remember(before.nearby());
-            lastHere.remember(before.demoted());
-        }
-        Set<String> forgotten = new TreeSet<>(held());
-        former.release(released);
-        unconfirmed.confirm(released);
-        forgotten.removeAll(held());
-        lastHere.forget(forgotten);
+    public void nodeRead(Set<String> formerPrimaries, boolean hasRebooted) {
+        former.remember(formerPrimaries);
+        rebooted = hasRebooted;
+        nodeIsKnown = true;
     }
 
-    /** The node has rebooted since the taint was last removed, so its cluster must be surveyed. */
-    public void nodeRebooted() {
-        unconfirmed.nodeRebooted();
+    /** Takes in the resources that a user has released; {@code *} releases the whole node. */
+    public void release(Set<String> resources) {
+        releasedByUser |= resources.contains("*");
+        former.release(releasedByUser ? former.uncleared() : resources);
+    }
+
+    /** Whether anything waits for this node that a user could release. */
+    public boolean awaitsRelease() {
+        return !releasedByUser && (isGuardPending() || (!open && !former.held().isEmpty()));
     }
 
     public boolean needsSurvey(Instant now) {
-        return !open && unconfirmed.needSurvey(now);
+        return !releasedByUser
+                && isGuardPending()
+                && !now.isBefore(surveyedAt.plus(SURVEY_INTERVAL));
     }
 
-    public void surveyed(SiteSurvey survey, Instant now) {
-        unconfirmed.surveyed(survey, now);
+    private boolean isGuardPending() {
+        return nodeIsKnown && !SiteSurvey.RELEASED.equals(survey);
+    }
+
+    /** The taint hands a namespace over to a new guard only at the second survey that shows it. */
+    public void surveyed(SiteSurvey latest, Instant now) {
+        Set<String> names = new TreeSet<>(latest.guarded());
+        names.retainAll(survey == null ? Set.of() : survey.unguarded());
+        names.addAll(latest.unguarded());
+        unguarded = names;
+        survey = latest;
+        surveyedAt = now;
     }
 
     /** Peers whose cluster is not known yet. */
     public Set<String> unknownPeers() {
-        return sites.unknown(peers);
+        return open ? Set.of() : former.unknownPeers();
     }
 
     /**
      * @param answers whether each peer is a node of this cluster; empty if that cannot be known
      */
     public void located(Map<String, Optional<Boolean>> answers) {
-        sites.located(answers);
-        observeNearby();
+        former.located(answers);
     }
 
     /** Sets the resources that an earlier run of the agent has published. */
@@ -189,7 +163,6 @@ public final class NodeReadiness {
         Set<String> primary = new TreeSet<>();
         Map<String, String> missing = new TreeMap<>();
         Set<String> names = new TreeSet<>();
-        Set<String> hosts = new TreeSet<>();
         for (DrbdResourceState state : states) {
             String name = state.resource();
             names.add(name);
@@ -198,7 +171,6 @@ public final class NodeReadiness {
                 primary.add(name);
             }
             for (Peer peer : state.peers()) {
-                hosts.add(peer.name());
                 obstacle(peer)
                         .ifPresent(
                                 why ->
@@ -213,14 +185,10 @@ public final class NodeReadiness {
         }
         present = names;
         primaries = primary;
-        peers = hosts;
-        latest = List.copyOf(states);
         unconnected = missing;
         if (!open) {
             former.observe(states);
-            unconfirmed.replicated(names);
         }
-        observeNearby();
     }
 
     /**
@@ -237,66 +205,44 @@ public final class NodeReadiness {
                 : Optional.empty();
     }
 
-    private void observeNearby() {
-        if (complete) {
-            nearby.observe(latest);
-            lastHere.observe(latest, open);
-        }
-    }
-
     /** Decides about the taint. Must be called after each change and after some time. */
     public DesiredState decide(Instant now) {
         boolean overdue = !now.isBefore(started.plus(limit));
-        Map<String, Hold> held = holds(overdue && complete);
         Optional<Warning> warning = Optional.empty();
-        if (!open && held.isEmpty() && former.areKnown() && unconfirmed.areKnown()) {
+        if (!open && nodeIsKnown && (survey != null || !needsGuard())) {
+            Optional<Warning> hold = hold();
             Map<String, String> waiting = waiting();
             boolean ready = waiting.isEmpty() && (hasNoDrbd() || everythingIsThere(now));
-            open = ready || overdue;
+            open = hold.isEmpty() && (ready || overdue);
             if (open && !waiting.isEmpty()) {
                 warning = Optional.of(new Warning(WarningReason.OPENED, waiting));
+            } else if (overdue) {
+                warning = hold.filter(reason -> warnedOf.addAll(reason.reasons().keySet()));
             }
         }
-        if (overdue && !warnedOf.containsAll(held.keySet())) {
-            warnedOf.addAll(held.keySet());
-            warning = Optional.of(new Warning(warningReason(held), reasons(held)));
+        Set<String> memory = new TreeSet<>(primaries);
+        if (!open) {
+            memory.addAll(former.uncleared());
         }
-        Optional<Set<String>> own = memory(primaries, held, true);
-        Optional<Set<String>> others = memory(nearby.names(), held, false);
         return new DesiredState(
-                !open,
-                own,
-                others,
-                own.map(names -> demoted(names, others.orElse(Set.of()))),
-                unreleased(held, overdue),
-                warning);
+                !open, nodeIsKnown && complete ? Optional.of(memory) : Optional.empty(), warning);
     }
 
-    public boolean isOpen() {
-        return open;
+    private boolean needsGuard() {
+        return rebooted && !releasedByUser;
     }
 
-    /** Resources for which a release has an effect. */
-    public Set<String> held() {
-        return holds(true).keySet();
-    }
-
-    private Map<String, Hold> holds(boolean settled) {
-        if (open) {
-            return Map.of();
+    /** What keeps the taint beyond the timeout. */
+    private Optional<Warning> hold() {
+        Map<String, String> reasons = new TreeMap<>();
+        if (needsGuard() && !unguarded.isEmpty()) {
+            unguarded.forEach(namespace -> reasons.put(namespace, "no start guard is enforced"));
+            return Optional.of(new Warning(WarningReason.UNCONFIRMED, reasons));
         }
-        Map<String, Hold> held = new TreeMap<>(former.held(settled));
-        unconfirmed.disks().forEach(name -> held.putIfAbsent(name, Hold.UNCONFIRMED));
-        return held;
-    }
-
-    private static WarningReason warningReason(Map<String, Hold> held) {
-        if (held.containsValue(Hold.MOVED)) {
-            return WarningReason.IN_USE_ELSEWHERE;
-        }
-        return held.values().stream().allMatch(Hold.UNCONFIRMED::equals)
-                ? WarningReason.UNCONFIRMED
-                : WarningReason.PEERS_UNSEEN;
+        former.held().forEach(name -> reasons.put(name, unconnected.getOrDefault(name, "")));
+        return reasons.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Warning(WarningReason.PEERS_UNSEEN, reasons));
     }
 
     /**
@@ -327,66 +273,6 @@ public final class NodeReadiness {
             }
         }
         return waiting;
-    }
-
-    private Map<String, String> reasons(Map<String, Hold> held) {
-        Map<String, String> reasons = new TreeMap<>();
-        held.forEach(
-                (name, hold) ->
-                        reasons.put(
-                                name,
-                                switch (hold) {
-                                    case MOVED -> former.describeLocation(name);
-                                    case UNCONFIRMED ->
-                                            "its VM is set to run, but is not running at this site";
-                                    case UNSEEN, CUT_OFF ->
-                                            unconnected.getOrDefault(name, "is not configured");
-                                }));
-        return reasons;
-    }
-
-    private Optional<Set<String>> memory(Set<String> now, Map<String, Hold> held, boolean here) {
-        if (!former.areKnown() || !complete) {
-            return Optional.empty();
-        }
-        Set<String> memory = new TreeSet<>(now);
-        held.keySet().stream()
-                .filter(name -> held.get(name) != Hold.UNCONFIRMED && former.wasHere(name) == here)
-                .forEach(memory::add);
-        return Optional.of(memory);
-    }
-
-    private Set<String> demoted(Set<String> own, Set<String> others) {
-        Set<String> demoted = new TreeSet<>(lastHere.names());
-        demoted.removeAll(own);
-        demoted.removeAll(others);
-        return demoted;
-    }
-
-    /**
-     * Resources that the control plane may release. If a resource has never connected to a peer,
-     * another node at this site may have newer data, so only a user may release it. The control
-     * plane knows whether the other site has newer data. A resource that is merely disconnected
-     * from the other site may reconnect at any moment.
-     */
-    private Optional<Set<String>> unreleased(Map<String, Hold> held, boolean overdue) {
-        if (!former.areKnown()
-                || (!complete && !hasNoDrbd())
-                || (!open && former.anyMovedUnseen())) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                held.entrySet().stream()
-                        .filter(
-                                entry ->
-                                        entry.getValue() == Hold.MOVED
-                                                || entry.getValue() == Hold.UNCONFIRMED
-                                                || (overdue
-                                                        && (entry.getValue() == Hold.CUT_OFF
-                                                                || former.isOnlyReplicaHere(
-                                                                        entry.getKey()))))
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     private static boolean reportsRole(Word<Role> role) {

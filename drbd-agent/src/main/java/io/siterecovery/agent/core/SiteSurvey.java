@@ -1,22 +1,19 @@
 package io.siterecovery.agent.core;
 
-import java.util.List;
 import java.util.Set;
 
 /**
- * What a rebooted node's cluster reports about its protected VMs.
+ * The namespaces of a node's cluster whose protected VMs may not start yet.
  *
- * @param vms the volumes of each protected VM that is set to run in this cluster
- * @param inUse resources that are Primary on running, untainted nodes of this cluster
- * @param noted resources that any node's agent has recorded as Primary at any time
+ * @param guarded those in which the start guard's admission policy holds the VMs back
+ * @param unguarded those in which nothing but the start-up taint does
  */
-public record SiteSurvey(List<Set<String>> vms, Set<String> inUse, Set<String> noted) {
+public record SiteSurvey(Set<String> guarded, Set<String> unguarded) {
 
-    public static final SiteSurvey EMPTY = new SiteSurvey(List.of(), Set.of(), Set.of());
+    public static final SiteSurvey RELEASED = new SiteSurvey(Set.of(), Set.of());
 
     public SiteSurvey {
-        vms = List.copyOf(vms);
-        inUse = Set.copyOf(inUse);
-        noted = Set.copyOf(noted);
+        guarded = Set.copyOf(guarded);
+        unguarded = Set.copyOf(unguarded);
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param processor CPU models, features and machine types that KubeVirt detected, separated by
  *     commas
  * @param allocatable {@code memory} in bytes, {@code cpu} in millicores, devices as a count
+ * @param bootId empty until the kubelet reports one; absent in records of older versions
  */
 public record NodeFact(
         ObjectMeta meta,
@@ -20,7 +21,8 @@ public record NodeFact(
         List<String> taints,
         @Nullable Map<String, String> labels,
         @Nullable String processor,
-        @Nullable Map<String, Long> allocatable)
+        @Nullable Map<String, Long> allocatable,
+        @Nullable String bootId)
         implements ClusterFact {
 
     public NodeFact {
@@ -38,6 +40,17 @@ public record NodeFact(
             List<String> taints,
             @Nullable Map<String, String> labels) {
         this(meta, ready, unschedulable, taints, labels, null, null);
+    }
+
+    public NodeFact(
+            ObjectMeta meta,
+            boolean ready,
+            boolean unschedulable,
+            List<String> taints,
+            @Nullable Map<String, String> labels,
+            @Nullable String processor,
+            @Nullable Map<String, Long> allocatable) {
+        this(meta, ready, unschedulable, taints, labels, processor, allocatable, null);
     }
 
     public NodeFact(ObjectMeta meta, boolean ready, boolean unschedulable, List<String> taints) {
@@ -58,7 +71,8 @@ public record NodeFact(
                 taints.stream().filter(t -> !keys.contains(key(t))).toList(),
                 labels,
                 processor,
-                allocatable);
+                allocatable,
+                bootId);
     }
 
     private static String key(String taint) {

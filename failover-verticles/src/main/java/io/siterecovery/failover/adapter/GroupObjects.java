@@ -248,16 +248,6 @@ public final class GroupObjects {
                 JsonPatch.create().add("/status", ResourceJson.write(e.status())));
     }
 
-    /** Sets {@code status.activeCluster} at the active site, ahead of the rest of the status. */
-    public Future<?> markActive(ClusterId site, GroupId group, Copy observed) {
-        ObjectNode status = ResourceJson.mapper().valueToTree(observed.status());
-        return patchStatus(
-                key(site, group),
-                JsonPatch.create()
-                        .testVersion(observed.meta().resourceVersion())
-                        .add("/status", status.put("activeCluster", site.name())));
-    }
-
     private Future<GenericKubernetesResource> patchStatus(FactKey at, JsonPatch patch) {
         return ResponseFacts.storeResponse(
                 view,

@@ -15,7 +15,6 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.reachability.IncludedResources;
 import io.siterecovery.failover.core.group.reachability.KeptAddresses;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -25,6 +24,7 @@ import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
+import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,6 +53,7 @@ public final class Definitions implements Capability {
     private final NamespaceCopies namespaces;
     private final Consumer<GroupId> onFindingsChanged;
     private final ReconcileQueue<GroupId> queue;
+    private final Function<GroupId, Future<?>> guarded;
     private final Map<GroupId, SyncCache> caches = new HashMap<>();
     private final Map<GroupId, SyncCache> reverseCaches = new HashMap<>();
     private final Map<GroupId, SyncCache> failoverCaches = new HashMap<>();
@@ -59,8 +61,13 @@ public final class Definitions implements Capability {
 
     /**
      * @param onFindingsChanged called when the findings of a group have changed
+     * @param guarded completes once the start guard covers a group, which must precede its sync
      */
-    public Definitions(DeploymentServices services, Consumer<GroupId> onFindingsChanged) {
+    public Definitions(
+            DeploymentServices services,
+            Consumer<GroupId> onFindingsChanged,
+            Function<GroupId, Future<?>> guarded) {
+        this.guarded = guarded;
         this.services = services;
         this.runtime = services.runtime();
         this.view = services.view();
@@ -126,7 +133,6 @@ public final class Definitions implements Capability {
             }
             return Optional.empty();
         }
-        markActive(observed, direction.get().from());
         Optional<Finding> noNamespace = namespaces.ensure(observed, direction.get());
         if (noNamespace.isEmpty()
                 && findings(group).findings().stream()
@@ -134,6 +140,7 @@ public final class Definitions implements Capability {
             // What was rejected for the lack of the namespace need not wait for its retry.
             caches.remove(group);
         }
+        await(guarded.apply(group));
         IncludedResources included = new IncludedResources(observed, direction.get().from());
         KeptAddresses addresses = new KeptAddresses(observed, direction.get().from());
         SyncCache memory = memory(group, direction.get(), observed);
@@ -188,21 +195,6 @@ public final class Definitions implements Capability {
                         NamespaceLimits.requeueAt(exceeded, runtime.now()))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
-    }
-
-    /**
-     * A synced VM can fail over. From then on, the start-up taint of its site must cover it, and
-     * the node agents go by the group's {@code status.activeCluster} there.
-     */
-    private void markActive(GroupObservation observed, ClusterId site) {
-        observed.site(site)
-                .flatMap(GroupObservation.Site::object)
-                .filter(copy -> copy.status().activeCluster() == null)
-                .ifPresent(
-                        copy ->
-                                await(
-                                        services.groupObjects()
-                                                .markActive(site, observed.group(), copy)));
     }
 
     /**

@@ -62,7 +62,6 @@ public final class ProtectionGroups implements Capability {
     private final ReconcileQueue<GroupId> actions;
     private final ReconcileQueue<GroupAt> calls;
     private final GroupStatuses statuses;
-    private final ReturnedNodes returned;
     private final ReplicaRepairs repairs;
     private final ReconcileLoop agents;
     private final NewGroupLimiter newGroups;
@@ -89,7 +88,6 @@ public final class ProtectionGroups implements Capability {
         this.actions = runtime.queue(views::urgency, this::reconcile);
         this.calls = runtime.queue(at -> views.urgency(at.group()), this::reconcileSite);
         this.statuses = new GroupStatuses(runtime, views, effects, decisions);
-        this.returned = new ReturnedNodes(services);
         this.repairs = new ReplicaRepairs(services, statuses::enqueue);
         this.agents = runtime.loop("agents", this::reconcileAgents);
         this.newGroups =
@@ -118,7 +116,6 @@ public final class ProtectionGroups implements Capability {
     @Override
     public void enqueue(GroupId group) {
         actions.enqueue(group);
-        returned.enqueue(group);
         statuses.enqueueWithAll(group);
     }
 
@@ -138,7 +135,6 @@ public final class ProtectionGroups implements Capability {
         actions.close();
         calls.close();
         statuses.close();
-        returned.close();
         repairs.close();
         agents.close();
         slowGroups.close();

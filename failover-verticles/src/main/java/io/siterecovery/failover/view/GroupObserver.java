@@ -222,7 +222,7 @@ final class GroupObserver {
                         group.namespace(),
                         ApiGroups.FENCE),
                 fenceEnforced.apply(cluster),
-                taints.unreleased(cluster),
+                view.heldVms(cluster.name(), group.namespace()),
                 taints.closed(cluster),
                 new Replications(view, tenant).ofReplacement(cluster),
                 register.invalidEdit(cluster, group));

@@ -374,9 +374,11 @@ public final class GroupViews {
         return taints.any(site);
     }
 
-    /** Nodes of a site that stay tainted until the control plane releases their DRBD resources. */
-    public Set<String> unreleasedNodes(ClusterId site) {
-        return taints.unreleased(site);
+    /** The members of a group, and former members that still carry its fencing token. */
+    public Set<String> guardedVms(GroupId group) {
+        Set<String> vms = new HashSet<>(register.members(group, register.definition(group)));
+        vms.addAll(register.withFencingToken(group));
+        return vms;
     }
 
     /** Adds to the taints whether DRBD's agents are about to remove them. */

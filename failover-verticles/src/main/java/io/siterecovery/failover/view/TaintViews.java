@@ -30,9 +30,6 @@ import java.util.stream.Collectors;
 /** Reads the taints of DRBD's high-availability agents, and finds the groups that they affect. */
 final class TaintViews {
 
-    private static final String UNRELEASED =
-            ApiGroups.NODE_NOT_READY + "=" + ApiGroups.UNRELEASED + ":NoSchedule";
-
     private final TenantView view;
     private final Tenant tenant;
     private final Set<String> keys;
@@ -52,17 +49,8 @@ final class TaintViews {
         return view.hasTaints(site.name(), keys);
     }
 
-    /** Nodes that stay tainted until the control plane releases their DRBD resources. */
-    Set<String> unreleased(ClusterId site) {
-        return withStartupTaint(site, UNRELEASED);
-    }
-
-    /** Nodes that have the start-up taint, for any reason. */
+    /** Nodes that have the start-up taint. */
     Set<String> closed(ClusterId site) {
-        return withStartupTaint(site, ApiGroups.NODE_NOT_READY);
-    }
-
-    private Set<String> withStartupTaint(ClusterId site, String prefix) {
         if (!view.hasTaints(site.name(), Set.of(ApiGroups.NODE_NOT_READY))) {
             return Set.of();
         }
@@ -71,8 +59,7 @@ final class TaintViews {
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof NodeFact node
-                                    && node.taints().stream()
-                                            .anyMatch(taint -> taint.startsWith(prefix))) {
+                                    && node.taintKeys().contains(ApiGroups.NODE_NOT_READY)) {
                                 nodes.add(name);
                             }
                         });

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.StartGuard;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -18,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cleans up what a removed deployment leaves on a site: admission policies, fences, fencing tokens,
- * and statuses that still report a group as protected.
+ * Cleans up what a removed deployment leaves on a site: admission policies, start guards, fences,
+ * fencing tokens, and statuses that still report a group as protected.
  *
  * @param namespaces the deployment's namespaces on this site; empty means all
  */
@@ -47,6 +48,7 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
                         });
             }
         }
+        removeStartGuards();
         for (JsonNode fence : all(ResourceKind.CONFIG_MAP, Selector.named(ApiGroups.FENCE))) {
             removeOurs(ResourceKind.CONFIG_MAP, fence, fence.path("data"), "data");
         }
@@ -60,6 +62,23 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
         }
         for (ResourceKind kind : GROUPS) {
             all(kind, Selector.ALL).forEach(group -> release(kind, group, now));
+        }
+    }
+
+    private void removeStartGuards() {
+        try {
+            for (var namespace :
+                    await(site.list(ResourceKind.NAMESPACE, null, StartGuard.label(deployment)))) {
+                merge(
+                        ResourceKind.NAMESPACE,
+                        KubernetesJson.tree(namespace),
+                        StartGuard.removal(deployment));
+            }
+        } catch (KubernetesFailure e) {
+            // With the role of an earlier release, no guard was written.
+            if (e.reason() != Reason.FORBIDDEN) {
+                throw e;
+            }
         }
     }
 

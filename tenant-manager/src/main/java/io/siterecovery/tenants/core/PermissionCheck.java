@@ -19,6 +19,16 @@ final class PermissionCheck {
         if (all.isEmpty()) {
             return ok(Check.RIGHTS, "all permissions in rbac-workload.yaml are granted");
         }
+        if (all.stream().anyMatch(PermissionCheck::isForStartGuard)) {
+            Finding others =
+                    evaluate(all.stream().filter(right -> !isForStartGuard(right)).toList());
+            return others.outcome() == Outcome.FAILED
+                    ? others
+                    : new Finding(
+                            Check.RIGHTS,
+                            Outcome.WARNING,
+                            "missing permissions for the start guard, so a rebooted node needs a manual release; apply rbac-workload.yaml");
+        }
         if (all.stream().allMatch(PermissionCheck::isForPlans)) {
             return new Finding(
                     Check.RIGHTS,
@@ -105,6 +115,12 @@ final class PermissionCheck {
         return right.resource().equals("cronjobs")
                 || right.resource().equals("services")
                 || (right.resource().equals("jobs") && right.verb().equals("patch"));
+    }
+
+    private static boolean isForStartGuard(RequiredPermission right) {
+        return right.resource().equals("namespaces")
+                && right.name().isEmpty()
+                && !right.verb().equals("create");
     }
 
     /** Permissions that only a removal needs. ClusterRoles from older releases lack them. */

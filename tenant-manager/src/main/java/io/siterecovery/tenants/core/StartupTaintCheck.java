@@ -7,7 +7,7 @@ import io.siterecovery.tenants.core.Preflight.Outcome;
 import java.util.List;
 import java.util.Optional;
 
-/** Warns about nodes that would start VMs as soon as their lost site returns. */
+/** Warns about nodes that would start VMs before DRBD is ready. */
 public final class StartupTaintCheck {
 
     public static Optional<Finding> of(List<Agent> agents) {
@@ -19,7 +19,7 @@ public final class StartupTaintCheck {
                 new Finding(
                         Check.AGENTS,
                         Outcome.WARNING,
-                        "%d of %d node agents do not set the startup taint (for example, on %s). If this site returns after an emergency failover while the control plane is down, VMs can run at both sites. Set STARTUP_TAINT=on"
+                        "%d of %d node agents do not set the startup taint (for example, on %s). After a reboot, VMs can start there before DRBD has reconnected, and before Kubernetes 1.30 they can run at both sites. Set STARTUP_TAINT=on"
                                 .formatted(
                                         without.size(), agents.size(), without.getFirst().node())));
     }

@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param misplaced VMs by name, each with the nodes on which it is scheduled and cannot open its
  *     disks, although it could on another node
- * @param closedNodes rebooted nodes that accept no new VMs until their disks are released
+ * @param closedNodes rebooted nodes that accept no new VMs because of the start-up taint
  */
 public record StartObstacles(
         ClusterId site,

@@ -120,7 +120,7 @@ class ActiveSiteSelectionTest extends GroupScene {
     void the_running_site_becomes_active_if_the_other_awaits_release_after_an_outage() {
         ownership = Optional.of(Ownership.unclaimed());
         source.vmRuns = true;
-        source.unreleasedNodes = Set.of("n1");
+        source.heldVms = Set.of("vm");
         target.up().copied = true;
         target.copyDesires = "running";
         assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(TARGET));
@@ -130,9 +130,9 @@ class ActiveSiteSelectionTest extends GroupScene {
         replication = onTwoVolumes();
         assertThat(actions()).as("the VM of the source has its own disk").isEmpty();
         replication = sound;
-        source.unreleasedNodes = Set.of("n9");
-        assertThat(actions()).as("the closed node has no disk of the group").isEmpty();
-        source.unreleasedNodes = Set.of("n1");
+        source.heldVms = Set.of("of-another-group");
+        assertThat(actions()).as("its VM can be scheduled at any moment").isEmpty();
+        source.heldVms = Set.of("vm");
         source.up();
         assertThat(actions()).as("a VM runs there, too").isEmpty();
     }

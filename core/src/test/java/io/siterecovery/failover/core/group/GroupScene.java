@@ -216,7 +216,7 @@ public abstract class GroupScene {
         boolean instanceRuns;
         String attachedTo = "n1";
         boolean detached;
-        Set<String> unreleasedNodes = Set.of();
+        Set<String> heldVms = Set.of();
         String copyDesires = "stopped";
         String claimPhase = "Bound";
         boolean claimGoes;
@@ -328,8 +328,8 @@ public abstract class GroupScene {
                     fencedBy.map(
                             c -> new FenceFact(meta("cm", Map.of()), Map.of("vm", c.toString()))),
                     fenceHolds,
-                    unreleasedNodes,
-                    unreleasedNodes,
+                    heldVms,
+                    Set.of(),
                     Optional.empty(),
                     specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))));
         }

@@ -42,6 +42,7 @@ public final class TenantView {
     private final OvertakenRecords overtaken = new OvertakenRecords();
     private final ConnectionOutages cuts = new ConnectionOutages();
     private final Heartbeats heartbeats = new Heartbeats();
+    private final Map<CollectionKey, Set<String>> heldVms = new HashMap<>();
     private final Consumer<Change> changed;
     private final NetworkFacts network;
     private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
@@ -203,6 +204,24 @@ public final class TenantView {
     public boolean hasTaints(String cluster, Set<String> keys) {
         return known.taints.getOrDefault(cluster, Map.of()).values().stream()
                 .anyMatch(on -> on.stream().anyMatch(keys::contains));
+    }
+
+    /** The VMs that a namespace's start guard holds. */
+    public Set<String> heldVms(String cluster, String namespace) {
+        return heldVms.getOrDefault(vmsOf(cluster, namespace), Set.of());
+    }
+
+    public void applyHeldVms(String cluster, String namespace, Set<String> vms) {
+        if (!vms.equals(heldVms(cluster, namespace))) {
+            heldVms.compute(
+                    vmsOf(cluster, namespace), (_, _) -> vms.isEmpty() ? null : Set.copyOf(vms));
+            version++;
+            changed.accept(new Change.Running(namespace, Set.copyOf(vms)));
+        }
+    }
+
+    private static CollectionKey vmsOf(String cluster, String namespace) {
+        return new CollectionKey(cluster, ResourceKind.VIRTUAL_MACHINE.qualified(), namespace);
     }
 
     /** Stores a node's report on a resource. Null: the node no longer has the resource. */

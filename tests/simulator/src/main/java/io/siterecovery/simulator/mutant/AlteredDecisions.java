@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.group.GroupDecision;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.power.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -21,7 +22,6 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunObservation;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -72,9 +72,9 @@ public class AlteredDecisions implements Decisions {
     }
 
     @Override
-    public Map<String, Set<String>> release(
-            GroupObservation observed, ClusterId cluster, Set<String> unreleased) {
-        return sound.release(observed, cluster, unreleased);
+    public BootRelease release(
+            GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
+        return sound.release(observed, cluster, vms, isNewGuard);
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.core.NodeReadiness;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
-import io.siterecovery.agent.core.NodeReadiness.Memory;
 import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.model.ApiGroups;
@@ -43,7 +42,7 @@ final class StartupTaint {
         this.events = events;
         this.longestWait = longestWait;
         this.started = events.now();
-        this.readiness = new NodeReadiness(node, started, LIMIT);
+        this.readiness = new NodeReadiness(started, LIMIT);
         Map<Boolean, Set<String>> here =
                 replicas()
                         .map(replica -> replica.resource.name())
@@ -56,13 +55,7 @@ final class StartupTaint {
                                                                 .formerPrimaries(site(node))
                                                                 .get(name)),
                                         Collectors.toSet()));
-        readiness.nodeRead(
-                new Memory(
-                        here.getOrDefault(true, Set.of()),
-                        here.getOrDefault(false, Set.of()),
-                        Set.of(),
-                        Set.of()),
-                Set.of());
+        readiness.nodeRead(here.getOrDefault(true, Set.of()), true);
         // As the agent's first write does, because a release from before the start is of unknown
         // age.
         world.at(site(node))
@@ -72,7 +65,6 @@ final class StartupTaint {
                         tree ->
                                 tree.withObject("/metadata/annotations")
                                         .remove(ApiGroups.DRBD_RELEASE));
-        readiness.nodeRebooted();
         readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
     }
 
@@ -107,9 +99,9 @@ final class StartupTaint {
                                                                 .nodes(site(node))
                                                                 .contains(peer)))));
         if (readiness.needsSurvey(events.now())) {
-            readiness.surveyed(survey(), events.now());
+            readiness.surveyed(SiteSurvey.RELEASED, events.now());
         }
-        readiness.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), released());
+        readiness.release(released());
         DesiredState wish = readiness.decide(events.now());
         world.at(site(node))
                 .update(
@@ -143,7 +135,7 @@ final class StartupTaint {
                         .map(own -> own.resource.name())
                         .filter(name -> world.groupOf(name).filter(this::isActiveHere).isPresent())
                         .collect(Collectors.toSet());
-        readiness.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), disks);
+        readiness.release(disks);
     }
 
     private boolean isActiveHere(Group group) {
@@ -154,63 +146,6 @@ final class StartupTaint {
                         group.ownershipName())
                 .filter(own -> own.text("spec", "holder", "at").equals(site(node)))
                 .isPresent();
-    }
-
-    private SiteSurvey survey() {
-        String site = site(node);
-        List<Set<String>> vms =
-                world.layout().groups().stream()
-                        .flatMap(
-                                group ->
-                                        group.machines().stream()
-                                                .filter(
-                                                        machine ->
-                                                                isProtectedAndSetToRun(
-                                                                        group, machine)))
-                        .map(
-                                machine ->
-                                        machine.claims().stream()
-                                                .flatMap(
-                                                        claim ->
-                                                                world
-                                                                        .volume(
-                                                                                site, machine,
-                                                                                claim)
-                                                                        .stream())
-                                                .collect(Collectors.toSet()))
-                        .toList();
-        Set<String> inUse =
-                world.resources().values().stream()
-                        .filter(
-                                disk ->
-                                        disk.primaries()
-                                                .anyMatch(
-                                                        on ->
-                                                                on.site.equals(site)
-                                                                        && world.hosts()
-                                                                                .isOpen(on.node)))
-                        .map(DrbdResource::name)
-                        .collect(Collectors.toSet());
-        return new SiteSurvey(vms, inUse, world.hosts().formerPrimaries(site).keySet());
-    }
-
-    private boolean isProtectedAndSetToRun(Group group, Machine machine) {
-        ApiServer server = world.at(site(node));
-        Optional<Stored> definition =
-                server.get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
-        boolean managed =
-                definition
-                        .filter(stored -> !stored.text("status", "activeCluster").isEmpty())
-                        .isPresent();
-        return definition.stream()
-                        .flatMap(stored -> stored.at("spec", "virtualMachines").valueStream())
-                        .anyMatch(member -> member.path("name").asText().equals(machine.name()))
-                && server.get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-                        .filter(
-                                vm ->
-                                        (managed || !vm.annotation(ApiGroups.CLAIM).isEmpty())
-                                                && !Admission.halted(vm.tree()))
-                        .isPresent();
     }
 
     boolean isClosed() {
@@ -245,7 +180,7 @@ final class StartupTaint {
                 taints.remove(i);
             }
         }
-        Set<String> unreleased = wish.unreleased().orElse(Set.of());
+        Set<String> unreleased = Set.of();
         if (wish.tainted()) {
             taints.addObject()
                     .put("key", ApiGroups.NODE_NOT_READY)

@@ -138,9 +138,8 @@ public record GroupObservation(
      * @param complete whether all objects of the site were listed since the watchers started
      * @param fenceEnforced whether an admission policy refuses to start the VMs in the fence; empty
      *     if that is not known
-     * @param unreleasedNodes nodes that returned after an outage and stay tainted until the control
-     *     plane releases their DRBD resources
-     * @param closedNodes these, and nodes whose agent is still waiting for DRBD after a start
+     * @param heldVms VMs of the namespace that the start guard keeps from starting here
+     * @param closedNodes nodes that have the start-up taint
      * @param replacement present if this cluster replaced a lost one: its nodes that have an agent
      * @param invalidEdit present instead of {@code copy} while the object is invalid
      */
@@ -152,7 +151,7 @@ public record GroupObservation(
             List<Member> members,
             Optional<FenceFact> fence,
             Optional<Boolean> fenceEnforced,
-            Set<String> unreleasedNodes,
+            Set<String> heldVms,
             Set<String> closedNodes,
             Optional<List<Host>> replacement,
             Optional<InvalidEdit> invalidEdit) {
@@ -178,8 +177,7 @@ public record GroupObservation(
                 Optional<Copy> copy,
                 List<Member> members,
                 Optional<FenceFact> fence,
-                Optional<Boolean> fenceEnforced,
-                Set<String> unreleasedNodes) {
+                Optional<Boolean> fenceEnforced) {
             this(
                     cluster,
                     reachable,
@@ -188,21 +186,10 @@ public record GroupObservation(
                     members,
                     fence,
                     fenceEnforced,
-                    unreleasedNodes,
-                    unreleasedNodes,
+                    Set.of(),
+                    Set.of(),
                     Optional.empty(),
                     Optional.empty());
-        }
-
-        public Site(
-                ClusterId cluster,
-                boolean reachable,
-                boolean complete,
-                Optional<Copy> copy,
-                List<Member> members,
-                Optional<FenceFact> fence,
-                Optional<Boolean> fenceEnforced) {
-            this(cluster, reachable, complete, copy, members, fence, fenceEnforced, Set.of());
         }
 
         /** Whether the observation is complete, so that an absent object is known not to exist. */
@@ -219,7 +206,7 @@ public record GroupObservation(
                     members.stream().filter(which).toList(),
                     fence,
                     fenceEnforced,
-                    unreleasedNodes,
+                    heldVms,
                     closedNodes,
                     replacement,
                     invalidEdit);

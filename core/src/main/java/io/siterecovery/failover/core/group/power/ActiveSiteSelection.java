@@ -55,12 +55,12 @@ public final class ActiveSiteSelection {
     }
 
     /**
-     * The site that has run the VMs since the other one went down. The returned site's nodes stay
-     * tainted until the group has an owner, so its VMs, which are still configured to run, would
-     * wait forever. Healthy replication of the same volumes shows that they have not written since.
+     * The site that has run the VMs since the other one went down. The start guard holds the
+     * returned site's VMs until the group has an owner, so they would wait forever. Healthy
+     * replication of the same volumes shows that they have not written since.
      */
     private static Optional<Site> successor(GroupObservation observed, List<Site> on) {
-        List<Site> running = on.stream().filter(site -> !waitsForRelease(observed, site)).toList();
+        List<Site> running = on.stream().filter(site -> !waitsForRelease(site)).toList();
         List<ClusterId> sites = observed.sites().stream().map(Site::cluster).toList();
         return running.size() == 1
                         && MismatchedVolumes.of(observed.replication()).isEmpty()
@@ -85,13 +85,9 @@ public final class ActiveSiteSelection {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Whether the site's nodes with the group's DRBD resources are tainted and no VM is scheduled.
-     */
-    private static boolean waitsForRelease(GroupObservation observed, Site site) {
-        return observed.replication().reports().stream()
-                        .filter(report -> report.cluster().equals(site.cluster()))
-                        .anyMatch(report -> site.unreleasedNodes().contains(report.node()))
+    /** Whether the start guard holds the site's VMs and none of them is scheduled. */
+    private static boolean waitsForRelease(Site site) {
+        return site.members().stream().anyMatch(member -> site.heldVms().contains(member.name()))
                 && site.members().stream()
                         .flatMap(member -> member.hosts().stream())
                         .allMatch(String::isEmpty);

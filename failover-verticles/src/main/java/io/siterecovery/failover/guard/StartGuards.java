@@ -1,0 +1,303 @@
+package io.siterecovery.failover.guard;
+
+import static io.vertx.core.Future.await;
+
+import io.siterecovery.events.cluster.ClusterFact;
+import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.failover.capability.Capability;
+import io.siterecovery.failover.capability.ChangeBatch;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.group.power.BootRelease;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.StartGuard;
+import io.siterecovery.platform.Urgency;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link StartGuard} on each namespace with groups, at both sites, and releases each new
+ * boot of a node as {@link BootRelease} decides.
+ */
+public final class StartGuards implements Capability {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartGuards.class);
+
+    /** How long a release waits for the other site to be listed. */
+    private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration RECHECK = Duration.ofSeconds(1);
+
+    private final DeploymentServices services;
+    private final TenantRuntime runtime;
+    private final GroupViews views;
+    private final ReconcileQueue<ClusterId> queue;
+    private final Map<ClusterId, GuardedNamespaces> sites = new LinkedHashMap<>();
+    private final Map<ClusterId, Promise<Void>> nextPass = new HashMap<>();
+
+    /** The boots of each site that are older than the last read of the ownerships. */
+    private final Map<ClusterId, Set<String>> bootsBeforeRead = new HashMap<>();
+
+    /** The VMs of each group, by namespace. It is rebuilt when {@code isStale}. */
+    private final Map<String, Map<GroupId, Set<String>>> groups = new TreeMap<>();
+
+    private boolean isStale = true;
+
+    public StartGuards(DeploymentServices services) {
+        this.services = services;
+        this.runtime = services.runtime();
+        this.views = services.views();
+        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
+        for (ClusterId site : views.sites()) {
+            sites.put(
+                    site,
+                    new GuardedNamespaces(services.ports().cluster(site.name()), runtime.tenant()));
+        }
+    }
+
+    /**
+     * Completes once each site guards the group's VMs, or cannot do so. Until then they must not be
+     * synced, because a synced VM can fail over.
+     */
+    public Future<?> covering(GroupId group) {
+        return Future.all(sites.keySet().stream().map(site -> covering(site, group)).toList());
+    }
+
+    private Future<Void> covering(ClusterId site, GroupId group) {
+        GuardedNamespaces guards = at(site);
+        if (guards.isRefused(group.namespace())
+                || guards.of(group.namespace())
+                        .filter(guard -> guard.covers(views.guardedVms(group)))
+                        .isPresent()) {
+            return Future.succeededFuture();
+        }
+        note(group);
+        Promise<Void> pass = nextPass.computeIfAbsent(site, _ -> Promise.promise());
+        queue.enqueue(site);
+        return pass.future();
+    }
+
+    @Override
+    public void changed(ChangeBatch batch) {
+        isStale |= batch.everything();
+        boolean redefined = batch.everything();
+        for (GroupId group : batch.redefined()) {
+            redefined |= note(group);
+        }
+        for (ClusterId site : sites.keySet()) {
+            if (redefined || batch.groups().stream().anyMatch(group -> isAwaited(site, group))) {
+                queue.enqueue(site);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        queue.close();
+        List.copyOf(nextPass.values()).forEach(pass -> pass.tryFail("the deployment has stopped"));
+    }
+
+    /** Updates the VMs of a group, and returns whether they have changed. */
+    private boolean note(GroupId group) {
+        Set<String> vms = views.guardedVms(group);
+        // A group without VMs may be gone, which only the whole list shows.
+        isStale |= vms.isEmpty();
+        Set<String> before =
+                groups.computeIfAbsent(group.namespace(), _ -> new LinkedHashMap<>())
+                        .put(group, vms);
+        return vms.isEmpty() || !vms.equals(before);
+    }
+
+    /** Whether a change of the group may let the guard release a VM. */
+    private boolean isAwaited(ClusterId site, GroupId group) {
+        return at(site).of(group.namespace()).filter(guard -> !guard.held().isEmpty()).isPresent();
+    }
+
+    private GuardedNamespaces at(ClusterId site) {
+        return Optional.ofNullable(sites.get(site)).orElseThrow();
+    }
+
+    private Optional<Instant> reconcile(ClusterId site) {
+        Promise<Void> pass = Optional.ofNullable(nextPass.remove(site)).orElseGet(Promise::promise);
+        try {
+            Optional<Instant> next = updateAll(site);
+            pass.tryComplete();
+            return next;
+        } catch (Exception e) {
+            pass.tryFail(e);
+            throw e;
+        }
+    }
+
+    private Optional<Instant> updateAll(ClusterId site) {
+        GuardedNamespaces guards = at(site);
+        if (!isObserved(site)) {
+            // Administrators may change the guards of a site that is out of reach.
+            guards.invalidate();
+            return Optional.empty();
+        }
+        guards.refresh(runtime.now());
+        Set<String> boots = boots(site).orElse(Set.of());
+        rebuildIfStale();
+        boolean hasNewBoot =
+                groups.keySet().stream()
+                        .filter(namespace -> !guards.isRefused(namespace))
+                        .map(guards::of)
+                        .anyMatch(
+                                guard -> guard.filter(g -> g.boots().containsAll(boots)).isEmpty());
+        if (hasNewBoot && !bootsBeforeRead.getOrDefault(site, Set.of()).containsAll(boots)) {
+            await(services.ownerships().readAll());
+            bootsBeforeRead.put(site, boots);
+            rebuildIfStale();
+        }
+        if (!isObserved(site)) {
+            return Optional.empty();
+        }
+        boolean mayRelease = isOtherSiteSettled(site);
+        Set<String> namespaces = new TreeSet<>(groups.keySet());
+        namespaces.addAll(guards.names());
+        namespaces.removeIf(guards::isRefused);
+        List<Future<?>> writes = new ArrayList<>();
+        for (String namespace : namespaces) {
+            Set<String> released =
+                    guards.of(namespace)
+                            .filter(_ -> !mayRelease)
+                            .map(StartGuard::boots)
+                            .orElse(boots);
+            writes.add(update(site, namespace, released));
+        }
+        await(Future.join(writes));
+        return mayRelease || !hasNewBoot
+                ? Optional.empty()
+                : Optional.of(runtime.now().plus(RECHECK));
+    }
+
+    private void rebuildIfStale() {
+        if (isStale) {
+            groups.clear();
+            views.groups().forEach(this::note);
+            isStale = false;
+        }
+    }
+
+    private boolean isObserved(ClusterId site) {
+        return runtime.isActive()
+                && views.isQuorumListed()
+                && views.known(site)
+                && boots(site).isPresent();
+    }
+
+    /** The boot IDs of a site's nodes; empty while a record of an earlier release lacks one. */
+    private Optional<Set<String>> boots(ClusterId site) {
+        Set<String> boots = new HashSet<>();
+        for (ClusterFact fact : services.view().list(site.name(), ResourceKind.NODE, "").values()) {
+            if (!(fact instanceof NodeFact node) || node.bootId() == null) {
+                return Optional.empty();
+            }
+            boots.add(node.bootId());
+        }
+        boots.remove("");
+        return Optional.of(boots);
+    }
+
+    /** Only the other site's VMs show that {@code pgctl force-start} has taken a group over. */
+    private boolean isOtherSiteSettled(ClusterId site) {
+        Instant now = runtime.now();
+        return views.sites().stream()
+                .filter(other -> !other.equals(site))
+                .allMatch(
+                        other ->
+                                views.known(other)
+                                        || views.isUnreachable(other, now)
+                                        || services.view()
+                                                .reachability(other.name())
+                                                .filter(
+                                                        r ->
+                                                                r.since()
+                                                                        .plus(LISTING_TIMEOUT)
+                                                                        .isBefore(now))
+                                                .isPresent());
+    }
+
+    private Future<?> update(ClusterId site, String namespace, Set<String> boots) {
+        GuardedNamespaces guards = at(site);
+        Optional<StartGuard> stored = guards.of(namespace);
+        Map<GroupId, Set<String>> members = groups.getOrDefault(namespace, Map.of());
+        if (members.isEmpty()) {
+            return stored.isEmpty()
+                    ? Future.succeededFuture()
+                    : write(site, namespace, Optional.empty());
+        }
+        Optional<StartGuard> sameBoots = stored.filter(guard -> guard.boots().containsAll(boots));
+        Set<String> vms = new HashSet<>();
+        Set<String> held = new HashSet<>();
+        Set<String> mustBeOff = new HashSet<>();
+        for (Map.Entry<GroupId, Set<String>> group : members.entrySet()) {
+            vms.addAll(group.getValue());
+            Set<String> doubted =
+                    group.getValue().stream()
+                            .filter(vm -> sameBoots.map(guard -> guard.holds(vm)).orElse(true))
+                            .collect(Collectors.toSet());
+            if (!doubted.isEmpty()) {
+                BootRelease release =
+                        services.decisions()
+                                .release(
+                                        views.observe(
+                                                group.getKey(),
+                                                runtime.instanceId(),
+                                                runtime.now()),
+                                        site,
+                                        doubted,
+                                        stored.isEmpty());
+                held.addAll(release.held());
+                mustBeOff.addAll(release.mustBeOff());
+            }
+        }
+        boolean enforced =
+                services.policies()
+                        .isEnforced(site)
+                        .or(() -> stored.map(StartGuard::enforced))
+                        .orElse(false);
+        Set<String> released = sameBoots.map(StartGuard::boots).orElse(boots);
+        return guards.alive(namespace, mustBeOff)
+                .compose(
+                        alive -> {
+                            held.addAll(alive);
+                            Optional<StartGuard> next =
+                                    Optional.of(new StartGuard(enforced, vms, released, held));
+                            services.view().applyHeldVms(site.name(), namespace, held);
+                            return next.equals(stored)
+                                    ? Future.succeededFuture()
+                                    : write(site, namespace, next);
+                        });
+    }
+
+    private Future<Object> write(ClusterId site, String namespace, Optional<StartGuard> next) {
+        LOG.atInfo()
+                .addKeyValue("tenant", runtime.tenant())
+                .addKeyValue("cluster", site.name())
+                .addKeyValue("namespace", namespace)
+                .addKeyValue("held", next.map(StartGuard::held).orElse(Set.of()))
+                .log(next.isPresent() ? "updating the start guard" : "removing the start guard");
+        return at(site).write(namespace, next).mapEmpty();
+    }
+}
