@@ -126,12 +126,14 @@ public final class Reprotection {
     }
 
     /**
-     * Links between the group's nodes that are down. A replica that is not reporting counts too.
+     * Links of the group's nodes that are down, and disks whose agent is not reporting. The links
+     * of a diskless node count too: no node with a disk sees the one to a tie-breaker, and nothing
+     * would connect it after this request has ended.
      */
     private List<ReplicaIssue> disconnected() {
         List<NodeReport> all = at.replication().reports();
         return all.stream()
-                .filter(NodeReport::hasDisk)
+                .filter(replica -> replica.hasDisk() || replica.isCurrentAt(now, Freshness.REPORT))
                 .flatMap(
                         replica ->
                                 replica.isCurrentAt(now, Freshness.REPORT)

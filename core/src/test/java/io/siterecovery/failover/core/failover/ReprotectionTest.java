@@ -13,6 +13,7 @@ import static io.siterecovery.failover.core.SampleReplica.WROTE_NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.events.drbd.Role;
@@ -26,12 +27,15 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The repair of a split brain between n1, which wrote alone, and n2 at the active site. */
@@ -41,6 +45,7 @@ class ReprotectionTest {
 
     private SampleReplica loser = new SampleReplica(SOURCE, "n1", "n2");
     private SampleReplica winner = new SampleReplica(TARGET, "n2", "n1");
+    private final List<SampleReplica> diskless = new ArrayList<>();
     private Ownership ownership = FailoverScene.GRANTED.release();
     private ClusterId kept = TARGET;
     private Optional<String> frozen = Optional.empty();
@@ -105,6 +110,47 @@ class ReprotectionTest {
 
         loser.to("n3").connection = CONNECTING;
         assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+    }
+
+    /** An agent runs one action at a time, so the disks can be connected before its last link. */
+    @Test
+    void the_request_lasts_until_the_diskless_node_of_the_vm_has_connected_the_tie_breaker() {
+        loser = new SampleReplica(SOURCE, "n1", "n2", "n3");
+        winner = new SampleReplica(TARGET, "n2", "n1", "n3");
+        SampleReplica formerPrimary = disklessNode("n3", "n1", "n2");
+        formerPrimary.to("n4").down(STAND_ALONE).client = true;
+        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(commands())
+                .extracting(DrbdCommand::text)
+                .containsExactly("on n3: drbdadm connect pvc-1:n4");
+        assertThat(((Failed) judge(new Pending(NOW.minusSeconds(1)))).why().message())
+                .contains("the connection from n3 to n4 is StandAlone");
+
+        formerPrimary.to("n4").connection = CONNECTING;
+        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+    }
+
+    @Test
+    void two_diskless_nodes_are_reconnected_unless_one_of_them_is_off() {
+        loser = new SampleReplica(SOURCE, "n1", "n2");
+        winner = new SampleReplica(TARGET, "n2", "n1");
+        disklessNode("n3").to("n4").down(STAND_ALONE);
+        SampleReplica other = disklessNode("n4");
+        other.to("n3").down(CONNECTING);
+        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(commands())
+                .extracting(DrbdCommand::text)
+                .containsExactly("on n3: drbdadm connect pvc-1:n4");
+
+        other.heardAt = NOW.minusSeconds(60);
+        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+    }
+
+    private SampleReplica disklessNode(String name, String... peers) {
+        SampleReplica node = new SampleReplica(SOURCE, name, peers);
+        node.disk = DiskState.DISKLESS;
+        diskless.add(node);
+        return node;
     }
 
     @Test
@@ -198,7 +244,10 @@ class ReprotectionTest {
                         new Health(Health.State.DEGRADED, ""),
                         List.of(),
                         Map.of(),
-                        replication(loser.report(), winner.report()),
+                        replication(
+                                Stream.concat(Stream.of(loser, winner), diskless.stream())
+                                        .map(SampleReplica::report)
+                                        .toArray(NodeReport[]::new)),
                         false,
                         Optional.empty(),
                         frozen,
