@@ -354,7 +354,7 @@ spec:
                       type: string
                     maxItems: 4096
                   rule:
-                    description: "Rule used to verify replication. P: planned failover. R: the source is reachable. Q: DRBD quorum. F: confirmed by the user."
+                    description: "Rule used to verify replication. P: planned failover. R: the source is reachable. Q: DRBD quorum. F: confirmed by the user or an out-of-service taint."
                     type: string
                     enum:
                     - P

@@ -250,7 +250,7 @@ public record FailoverStatus(
             @Schema(
                             value =
                                     "Rule used to verify replication. P: planned failover. R: the "
-                                            + "source is reachable. Q: DRBD quorum. F: confirmed by the user.",
+                                            + "source is reachable. Q: DRBD quorum. F: confirmed by the user or an out-of-service taint.",
                             words = {"P", "R", "Q", "F"})
                     @Nullable String rule,
             @Schema("Progress of removing DRBD taints from the target's nodes.")

@@ -55,7 +55,7 @@ public final class ReportPage {
                     "Q",
                     "Q: DRBD quorum",
                     "F",
-                    "F: confirmed by the requester");
+                    "F: confirmed by the requester or an out-of-service taint");
     private static final Map<String, String> LOSSES =
             Map.of("NoLoss", "none", "Lossy", "writes were lost", "Unknown", "unknown");
 

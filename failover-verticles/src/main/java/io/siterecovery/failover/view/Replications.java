@@ -1,5 +1,6 @@
 package io.siterecovery.failover.view;
 
+import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -41,6 +42,8 @@ import java.util.stream.Stream;
 /** Reads the replication state of a group's disks from the facts of a deployment. */
 final class Replications {
 
+    private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
+
     private final TenantView view;
     private final Tenant tenant;
     private final boolean agentsRunActions;
@@ -74,7 +77,25 @@ final class Replications {
         sites.stream()
                 .filter(this::isForgotten)
                 .forEach(site -> all.addAll(placeholders(site.cluster(), sites, reports)));
-        return new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
+        Replication replication =
+                new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
+        return replication.withOutOfService(outOfService(sites, replication));
+    }
+
+    /** The last view of an unreachable site proves nothing: the node may have returned since. */
+    private Set<String> outOfService(List<Site> sites, Replication replication) {
+        List<ClusterId> known = sites.stream().filter(Site::known).map(Site::cluster).toList();
+        return replication
+                .hosts()
+                .filter(host -> known.contains(host.cluster()) && isOutOfService(host))
+                .map(Host::node)
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isOutOfService(Host host) {
+        return view.get(NodeFact.class, host.cluster().name(), ResourceKind.NODE, "", host.node())
+                .filter(node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE))
+                .isPresent();
     }
 
     /** Whether the Nodes of a site are not known: it was lost, and so was Kafka's data. */

@@ -35,6 +35,7 @@ import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReplicationsTest {
@@ -52,6 +53,36 @@ class ReplicationsTest {
         assertThat(replication().removed()).containsExactly("n1");
         node(SOURCE, "n1");
         assertThat(replication().removed()).isEmpty();
+    }
+
+    @Test
+    void a_tainted_node_is_out_of_service_only_while_its_reachable_site_shows_it_as_not_ready() {
+        List<String> taint = List.of("node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
+        say(ConnectionState.CONNECTING);
+        node(
+                SOURCE,
+                "n1",
+                new NodeFact(
+                        META, false, false, List.of("node.kubernetes.io/unreachable:NoExecute")));
+        assertThat(replication().outOfService()).isEmpty();
+        node(SOURCE, "n1", new NodeFact(META, true, false, taint));
+        assertThat(replication().outOfService()).isEmpty();
+
+        node(SOURCE, "n1", new NodeFact(META, false, false, taint));
+        assertThat(replication().outOfService()).containsExactly("n1");
+        assertThat(replication().of(Set.of("vm")).without(Set.of("other")).outOfService())
+                .containsExactly("n1");
+
+        Site unreachable =
+                new Site(
+                        SOURCE,
+                        false,
+                        true,
+                        Optional.empty(),
+                        site(SOURCE).members(),
+                        Optional.empty(),
+                        Optional.empty());
+        assertThat(replication(unreachable).outOfService()).isEmpty();
     }
 
     @Test
@@ -155,14 +186,20 @@ class ReplicationsTest {
     }
 
     private void node(ClusterId cluster, String name) {
-        view.apply(
-                new FactKey(cluster.name(), ResourceKind.NODE.qualified(), "", name),
-                new NodeFact(META, true, false, List.of()));
+        node(cluster, name, new NodeFact(META, true, false, List.of()));
+    }
+
+    private void node(ClusterId cluster, String name, NodeFact fact) {
+        view.apply(new FactKey(cluster.name(), ResourceKind.NODE.qualified(), "", name), fact);
     }
 
     private Replication replication() {
+        return replication(site(SOURCE));
+    }
+
+    private Replication replication(Site source) {
         return new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
-                .of(List.of(site(SOURCE), site(TARGET)), Optional.empty());
+                .of(List.of(source, site(TARGET)), Optional.empty());
     }
 
     private static Site site(ClusterId cluster) {

@@ -32,7 +32,11 @@ record Candidates(
         Set<String> moving = members();
         moving.removeAll(leftBefore);
         Optional<Refusal> lost =
-                group.parts().of(moving).stuck().onLostHosts(group.group(), source, target);
+                group.parts()
+                        .of(moving)
+                        .stuck()
+                        .without(situation(group.observed()).outOfService())
+                        .onLostHosts(group.group(), source, target);
         if (request.isEmergency() && !request.isForced() && lost.isPresent()) {
             // The VMs on the lost nodes are the reason for the request. Failing over only the
             // others
@@ -141,7 +145,9 @@ record Candidates(
                 observed.clusters().getOrDefault(source, Optional.empty()));
     }
 
-    /** Problems on target nodes that an emergency failover with {@code force: true} skips. */
+    /**
+     * Problems of nodes that an emergency failover skips, given {@code force: true} or their taint.
+     */
     List<String> overridden() {
         return request.isEmergency()
                 ? EmergencyProof.evaluate(situation(group.observed())).overridden()

@@ -437,12 +437,8 @@ public record Observation(
                         hold);
     }
 
-    /**
-     * Ignores what remains of stopping VMs on source hosts that are unreachable and disconnected. A
-     * user has confirmed that these hosts are off.
-     */
-    Observation withoutLostHosts(ClusterId from, ClusterId to) {
-        Set<String> lost = lostHosts(from, to);
+    /** Ignores what remains of stopping VMs on source hosts that are confirmed to be off. */
+    Observation withoutHosts(Set<String> lost) {
         return lost.isEmpty()
                 ? this
                 : new Observation(

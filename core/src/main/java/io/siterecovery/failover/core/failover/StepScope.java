@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
+import io.siterecovery.failover.core.proof.LostHosts;
 import java.util.Set;
 
 /** Selects the VMs that a step of a failover waits for and has to verify. */
@@ -41,10 +42,18 @@ public final class StepScope {
         if (state instanceof RollingBack) {
             return scope;
         }
-        // With force: true a user has confirmed that an unreachable node is off.
-        return plan.isConfirmed() && !plan.isRetry()
-                ? scope.without(left).withoutLostHosts(plan.source(), plan.target())
-                : scope.without(left);
+        return scope.without(left).withoutHosts(confirmedOff(plan, observed));
+    }
+
+    /** Unreachable source nodes that {@code force: true} or their taint confirms to be off. */
+    private static Set<String> confirmedOff(FailoverPlan plan, Observation observed) {
+        if (!plan.isEmergency() || plan.isRetry()) {
+            return Set.of();
+        }
+        return plan.isConfirmed()
+                ? observed.lostHosts(plan.source(), plan.target())
+                : LostHosts.outOfService(
+                        observed.replication(), plan.source(), plan.target(), observed.now());
     }
 
     private StepScope() {}

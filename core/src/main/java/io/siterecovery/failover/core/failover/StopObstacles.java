@@ -44,6 +44,13 @@ public record StopObstacles(
         this(hosts, attachments, locked, List.of(), false);
     }
 
+    /** The same without these nodes, which are confirmed to be off. */
+    StopObstacles without(Set<String> off) {
+        Map<String, Set<String>> others = new TreeMap<>(hosts);
+        others.keySet().removeAll(off);
+        return new StopObstacles(others, attachments, locked, primaries, hostsConfirmedLost);
+    }
+
     /** These operations finish automatically, so the failover waits for them. */
     Optional<Refusal> locked(GroupId group, ClusterId source) {
         return locked.isEmpty()

@@ -116,6 +116,9 @@ public final class ReplicaMessages {
             case REPLICA_NOT_REPORTED -> "%s has a replica but has not reported it";
             case DISCONNECTED_AND_NEVER_REPORTED ->
                     "%s is disconnected and never reported the disk";
+            case OUT_OF_SERVICE -> "%s has the taint node.kubernetes.io/out-of-service";
+            case OUT_OF_SERVICE_BUT_ALIVE ->
+                    "%s has the taint node.kubernetes.io/out-of-service, but may still be running and using the disk";
             case ROLE_NOT_REPORTED -> "the role of %s was not reported";
             case PENDING_IO_NOT_REPORTED -> "pending requests on %s were not reported";
             case DISK_FAILED -> "the disk on %s has failed";

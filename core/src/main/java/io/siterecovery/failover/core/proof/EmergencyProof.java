@@ -81,6 +81,17 @@ public final class EmergencyProof {
                     now);
         }
 
+        /** The source nodes that their taint confirms to be off. It confirms nothing else. */
+        public Set<String> outOfService() {
+            return sourceReachable
+                    ? LostHosts.outOfService(replication, source, target, now)
+                    : Set.of();
+        }
+
+        boolean isConfirmedOff(String node) {
+            return confirmed || outOfService().contains(node);
+        }
+
         /** The same, as if requested with {@code force: true}. */
         public Situation asConfirmed() {
             return new Situation(
@@ -333,18 +344,12 @@ public final class EmergencyProof {
     }
 
     private void stopped(String resource, TargetReplicas replicas) {
-        replicas.lostPeers()
-                .cutOff()
-                .map(r -> r.whyNotCurrent(at.now(), Freshness.PROOF))
-                .map(ReplicaMessages::of)
-                .forEach(overridden::add);
-        replicas.lostPeers().peersWithoutReport().stream()
-                .map(
-                        node ->
-                                new ReplicaIssue.OnNode(
-                                        node, NodeProblem.DISCONNECTED_AND_NEVER_REPORTED))
-                .map(ReplicaMessages::of)
-                .forEach(overridden::add);
+        replicas.lostPeers().overridden().map(ReplicaMessages::of).forEach(overridden::add);
+        if (at.from().isPresent()) {
+            replicas.lostPeers()
+                    .mayStillWrite()
+                    .forEach(node -> gaps.add(gap(resource, node, true)));
+        }
         if (replicas.areConnectedToSource()) {
             Replication remaining =
                     new RemainingReplication(at.replication(), replicas).of(resource);
@@ -405,11 +410,7 @@ public final class EmergencyProof {
     private void addDisksInUseAtSource() {
         for (String resource : resources.keySet()) {
             for (NodeReport report : at.replication().reportsOf(resource, at.source())) {
-                boolean inUse =
-                        report.state().role().is(PRIMARY)
-                                || report.state().volumes().stream()
-                                        .anyMatch(v -> Boolean.TRUE.equals(v.open()));
-                if (inUse && report.isCurrentAt(at.now(), Freshness.PROOF)) {
+                if (report.isInUse() && report.isCurrentAt(at.now(), Freshness.PROOF)) {
                     gaps.add(gap(resource, report.issue(NodeProblem.IN_USE), true));
                 }
             }

@@ -8,7 +8,7 @@ import java.util.List;
  * @param gaps gaps in the proof, with the VMs that each gap concerns; empty if the rule holds
  * @param commands what has to run on nodes before a VM may start at the target
  * @param overridden problems of target nodes that {@code force: true} skips, because other nodes
- *     there have the data
+ *     there have the data, and source nodes that are only confirmed to be off
  */
 public record Evidence(
         Rule rule, List<ProofGap> gaps, List<DrbdCommand> commands, List<String> overridden) {
@@ -24,7 +24,7 @@ public record Evidence(
         Q,
         /**
          * Emergency without proof from DRBD: a user has confirmed that the source, or its
-         * unreachable node, is off.
+         * unreachable node, is off. For a node, the out-of-service taint confirms it too.
          */
         F
     }

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * Finds nodes whose agent is not reporting and to which DRBD at the other site is not connected.
  *
- * <p>Their API server still shows the VMs on these nodes, and nothing can stop them. Only a user
- * can tell whether such a node is off.
+ * <p>Their API server still shows the VMs on these nodes, and nothing can stop them. Only a user,
+ * or the operator that has fenced such a node, can tell whether it is off.
  */
 public final class LostHosts {
 
@@ -53,17 +53,38 @@ public final class LostHosts {
     }
 
     /**
+     * The nodes that Kubernetes' out-of-service taint confirms to be off. The taint can be wrong or
+     * left over, so a heartbeat or a connection overrides it. DRBD need not list such a node any
+     * more: LINSTOR removes a diskless one when Kubernetes detaches the disk.
+     */
+    public static Set<String> outOfService(
+            Replication replication, ClusterId at, ClusterId from, Instant now) {
+        if (replication.outOfService().isEmpty() || reporting(replication, from, now).isEmpty()) {
+            return Set.of();
+        }
+        List<NodeReport> current =
+                replication.reports().stream()
+                        .filter(r -> r.isCurrentAt(now, Freshness.PROOF))
+                        .toList();
+        return replication
+                .hosts()
+                .filter(host -> host.cluster().equals(at))
+                .map(Host::node)
+                .filter(replication.outOfService()::contains)
+                .filter(host -> areConfirmedLost(replication, Set.of(host), now))
+                .filter(host -> connections(host, current).noneMatch(c -> c.is(CONNECTED)))
+                .collect(Collectors.toSet());
+    }
+
+    /**
      * Whether none of these nodes has reported recently, so that a failover need not wait for them.
      */
     public static boolean areConfirmedLost(
             Replication replication, Set<String> hosts, Instant now) {
-        return Stream.concat(
-                        replication.reports().stream()
-                                .filter(r -> hosts.contains(r.node()))
-                                .map(NodeReport::heartbeat),
-                        replication.unreportedPeers().stream()
-                                .filter(host -> hosts.contains(host.node()))
-                                .map(Host::heartbeat))
+        return replication
+                .hosts()
+                .filter(host -> hosts.contains(host.node()))
+                .map(Host::heartbeat)
                 .noneMatch(
                         heartbeat ->
                                 heartbeat instanceof Heartbeat.Received heard

@@ -7,6 +7,8 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,25 +22,25 @@ import java.util.stream.Stream;
  */
 record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
 
-    /**
-     * Unreachable source nodes that are not connected to the target; empty without {@code force:
-     * true}.
-     */
+    /** Source nodes that are confirmed to be off, unreachable, and not connected to the target. */
     Stream<NodeReport> cutOff() {
         return at.replication().reportsOf(resource, at.source()).stream()
-                .filter(r -> at.confirmed() && !r.isCurrentAt(at.now(), Freshness.PROOF))
+                .filter(
+                        r ->
+                                at.isConfirmedOff(r.node())
+                                        && !r.isCurrentAt(at.now(), Freshness.PROOF))
                 .filter(r -> reporting.stream().noneMatch(here -> isConnected(here, r.node())));
     }
 
     /**
-     * Peers that are not connected and never reported the disk, because they were off when it was
-     * created; empty without {@code force: true}.
+     * Peers that are confirmed to be off, are not connected, and never reported the disk, because
+     * they were off when it was created.
      */
     Set<String> peersWithoutReport() {
         return reporting.stream()
-                .filter(_ -> at.confirmed())
                 .flatMap(here -> here.state().peers().stream())
                 .map(Peer::name)
+                .filter(at::isConfirmedOff)
                 .filter(name -> reporting.stream().noneMatch(here -> isConnected(here, name)))
                 .filter(
                         name ->
@@ -46,6 +48,38 @@ record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
                                         .filter(r -> r.state().resource().equals(resource))
                                         .noneMatch(r -> r.node().equals(name)))
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** What the failover accepts about source nodes only because they are confirmed to be off. */
+    Stream<ReplicaIssue> overridden() {
+        if (!at.confirmed()) {
+            return at.outOfService().stream()
+                    .map(node -> new ReplicaIssue.OnNode(node, NodeProblem.OUT_OF_SERVICE));
+        }
+        return Stream.concat(
+                cutOff().map(r -> r.whyNotCurrent(at.now(), Freshness.PROOF)),
+                peersWithoutReport().stream()
+                        .map(
+                                node ->
+                                        new ReplicaIssue.OnNode(
+                                                node,
+                                                NodeProblem.DISCONNECTED_AND_NEVER_REPORTED)));
+    }
+
+    /**
+     * Kubernetes deletes the pods of an out-of-service node without stopping them, so its API
+     * server does not show a VM that still runs there. Unless the node is off, DRBD has to show
+     * that it has closed the disk.
+     */
+    Stream<ReplicaIssue> mayStillWrite() {
+        return at.replication().reportsOf(resource, at.source()).stream()
+                .filter(r -> at.replication().outOfService().contains(r.node()))
+                .filter(
+                        r ->
+                                r.isCurrentAt(at.now(), Freshness.PROOF)
+                                        ? r.isInUse()
+                                        : !at.isConfirmedOff(r.node()))
+                .map(r -> r.issue(NodeProblem.OUT_OF_SERVICE_BUT_ALIVE));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
+import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * DRBD's reports about the disks of a group: its volumes, and the last report of each node about
@@ -26,18 +28,30 @@ import java.util.stream.Collectors;
  *     exists on either site
  * @param unreportedPeers hosts that DRBD lists as peers and whose agents never reported any of
  *     these disks
+ * @param outOfService those of these nodes that are not Ready and have Kubernetes' taint {@code
+ *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
  */
 public record Replication(
         List<GroupVolume> volumes,
         List<NodeReport> reports,
         Set<String> removed,
-        List<Host> unreportedPeers) {
+        List<Host> unreportedPeers,
+        Set<String> outOfService) {
 
     public Replication {
         volumes = byResource(volumes);
         reports = reportsByResource(reports);
         removed = Set.copyOf(removed);
         unreportedPeers = List.copyOf(unreportedPeers);
+        outOfService = Set.copyOf(outOfService);
+    }
+
+    public Replication(
+            List<GroupVolume> volumes,
+            List<NodeReport> reports,
+            Set<String> removed,
+            List<Host> unreportedPeers) {
+        this(volumes, reports, removed, unreportedPeers, Set.of());
     }
 
     public Replication(List<GroupVolume> volumes, List<NodeReport> reports, Set<String> removed) {
@@ -155,6 +169,11 @@ public record Replication(
             return state.volumes().stream().anyMatch(v -> !v.disk().is(DISKLESS));
         }
 
+        boolean isInUse() {
+            return state.role().is(PRIMARY)
+                    || state.volumes().stream().anyMatch(v -> Boolean.TRUE.equals(v.open()));
+        }
+
         /** Whether the report is current. */
         public boolean isCurrentAt(Instant now, Freshness freshness) {
             return freshness.isCurrent(heartbeat, state.incarnation(), now);
@@ -217,7 +236,20 @@ public record Replication(
                         volumes.stream().filter(v -> !vms.contains(v.vm())).toList(),
                         reports,
                         removed,
-                        unreportedPeers);
+                        unreportedPeers,
+                        outOfService);
+    }
+
+    /** The nodes of both sites that have these disks, or that DRBD lists as peers. */
+    public Stream<Host> hosts() {
+        return Stream.concat(
+                        reports.stream().map(r -> new Host(r.cluster(), r.node(), r.heartbeat())),
+                        unreportedPeers.stream())
+                .distinct();
+    }
+
+    public Replication withOutOfService(Set<String> nodes) {
+        return new Replication(volumes, reports, removed, unreportedPeers, nodes);
     }
 
     /** Names the disks in a resource by their PVCs and VMs, which users know. */
@@ -251,7 +283,8 @@ public record Replication(
                 volumes.stream().filter(v -> vms.contains(v.vm())).toList(),
                 reports,
                 removed,
-                unreportedPeers);
+                unreportedPeers,
+                outOfService);
     }
 
     /** All resources of the VMs that use this one. */

@@ -25,6 +25,8 @@ public sealed interface ReplicaIssue {
         NO_REPORT_SINCE_FENCING,
         REPLICA_NOT_REPORTED,
         DISCONNECTED_AND_NEVER_REPORTED,
+        OUT_OF_SERVICE,
+        OUT_OF_SERVICE_BUT_ALIVE,
         ROLE_NOT_REPORTED,
         PENDING_IO_NOT_REPORTED,
         DISK_FAILED,

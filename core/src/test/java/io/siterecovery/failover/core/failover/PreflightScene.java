@@ -24,6 +24,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
+import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
@@ -75,6 +76,7 @@ abstract class PreflightScene {
 
     boolean restored;
     boolean lockGivesWay;
+    Replication replication = replication(sourceReport(), targetReport());
     StopObstacles stuck = StopObstacles.NOTHING;
 
     void tainted(AffectedGroups whom) {
@@ -167,7 +169,7 @@ abstract class PreflightScene {
                 health,
                 missing.stream().filter(l -> l.vm().map(which::test).orElse(true)).toList(),
                 Map.of(SOURCE, source, TARGET, target),
-                replication(sourceReport(), targetReport()),
+                replication,
                 copying,
                 refused.map(why -> new Refusal("NotTakenOn", why)),
                 frozen,

@@ -5,6 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
@@ -183,6 +184,41 @@ class PreflightWaitsTest extends PreflightScene {
         }
         force = true;
         assertThat(judge()).isInstanceOf(Closing.class);
+    }
+
+    @Test
+    void the_out_of_service_taint_replaces_force_for_that_node_in_an_emergency() {
+        replication =
+                OutOfServiceTest.tainted(OutOfServiceTest.dead(), OutOfServiceTest.survivor());
+        stuck = lostHost(true);
+        assertRefused("HostLost", "because node n1 is unreachable");
+        type = "emergency";
+        assertThat(judge())
+                .isInstanceOfSatisfying(
+                        Closing.class, c -> assertThat(c.plan().isConfirmed()).isFalse());
+        dryRun = true;
+        assertThat(((DryRunPassed) judge()).remarks())
+                .contains(
+                        "these node problems would be overridden: n1 has the taint node.kubernetes.io/out-of-service");
+
+        stuck =
+                new StopObstacles(
+                        Map.of("n1", Set.of("vm"), "n3", Set.of("vm")),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        true);
+        assertRefused("HostLost", "because node n3 is unreachable");
+    }
+
+    @Test
+    void the_out_of_service_taint_does_not_confirm_a_forced_promotion() {
+        SampleReplica survivor = OutOfServiceTest.survivor();
+        survivor.quorum = false;
+        replication = OutOfServiceTest.tainted(OutOfServiceTest.dead(), survivor);
+        stuck = lostHost(true);
+        type = "emergency";
+        assertRefused("ConfirmationNeeded", "a forced promotion requires your confirmation");
     }
 
     private static StopObstacles lostHost(boolean staysAway) {

@@ -157,6 +157,8 @@ final class FailoverConditions {
 
     private void verified(Granting s) {
         String source = s.plan().source().name();
+        // Without force, only the out-of-service taint lets a failover skip a node.
+        boolean byTaint = !s.plan().isConfirmed() && !s.overridden().isEmpty();
         String how =
                 switch (s.by()) {
                     case P ->
@@ -165,11 +167,21 @@ final class FailoverConditions {
                     case R -> "no VMs are running on " + source;
                     case Q -> source + " has lost DRBD quorum and can no longer write";
                     case F ->
-                            "the nodes of %s are unreachable, and a user confirmed that they are powered off"
-                                    .formatted(source);
+                            byTaint
+                                    ? "no VMs are running on %s, whose out-of-service nodes count as powered off"
+                                            .formatted(source)
+                                    : "the nodes of %s are unreachable, and a user confirmed that they are powered off"
+                                            .formatted(source);
                 };
         set("SourceStopped", "True", s.by().name(), how);
-        if (s.by() == Rule.F) {
+        if (byTaint) {
+            set(
+                    OVERRIDDEN,
+                    "True",
+                    "OutOfService",
+                    "unreachable nodes of %s count as powered off: %s"
+                            .formatted(source, String.join(", ", s.overridden())));
+        } else if (s.by() == Rule.F) {
             set(
                     OVERRIDDEN,
                     "True",

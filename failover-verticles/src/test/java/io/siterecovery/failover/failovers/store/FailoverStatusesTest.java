@@ -159,6 +159,18 @@ class FailoverStatusesTest {
     }
 
     @Test
+    void the_status_names_a_taint_that_was_relied_on_and_no_user() {
+        String tainted = "n1 has the taint node.kubernetes.io/out-of-service";
+        begin("Admission");
+        store(new Granting(plan(), CLOSED_AT, Rule.F, List.of(tainted), LATER), Progress.NONE);
+        store(new StartingVms(plan(), LATER), Progress.NONE);
+        assertThat(condition("SafetyOverridden").reason()).isEqualTo("OutOfService");
+        assertThat(condition("SafetyOverridden").message())
+                .isEqualTo("unreachable nodes of cluster1 count as powered off: " + tainted);
+        assertThat(condition("SourceStopped").message()).doesNotContain("user");
+    }
+
+    @Test
     void unrecovered_vms_are_stored_from_the_first_step_and_listed_at_the_end() {
         FailoverPlan plan =
                 plan().withNotRecovered(List.of(new NotRecovered("typo", "no site has it")));
