@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +46,7 @@ public final class Lab implements DrbdHosts {
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Object> switches = new ConcurrentHashMap<>();
+    private final Map<String, String> boots = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final List<String> crashes = new CopyOnWriteArrayList<>();
     private final AtomicInteger minors = new AtomicInteger(1000);
@@ -154,6 +156,11 @@ public final class Lab implements DrbdHosts {
     }
 
     @Override
+    public String bootId(String node) {
+        return boots.getOrDefault(node, "");
+    }
+
+    @Override
     public void powerOff(Collection<String> nodes) {
         List<String> dead = guests.stop(nodes);
         dead.forEach(writers::poweredOff);
@@ -170,6 +177,7 @@ public final class Lab implements DrbdHosts {
             if (isPowered(node)) {
                 return;
             }
+            boots.put(node, UUID.randomUUID().toString());
             guests.start(node, this::changed, guest -> bringUp(node, guest))
                     .onCrash(() -> crashed(node));
         }

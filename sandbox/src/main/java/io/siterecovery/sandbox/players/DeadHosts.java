@@ -27,6 +27,14 @@ final class DeadHosts {
                 && view.nodes.get(null, node).filter(n -> !isGivenUp(n)).isPresent();
     }
 
+    /** A kubelet reports its node's boot before it starts a pod or reports one as lost. */
+    boolean isBooting(String node) {
+        return view.nodes
+                .get(null, node)
+                .filter(n -> NodePlayer.hasUnreportedBoot(n, drbd))
+                .isPresent();
+    }
+
     boolean keep(Pod pod) {
         return areUnreachable(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
     }

@@ -38,6 +38,9 @@ public interface DrbdHosts extends AutoCloseable {
 
     boolean isPowered(String node);
 
+    /** Identifies the node's latest boot. Its kubelet and its agent read the same value. */
+    String bootId(String node);
+
     /** Switches off all these nodes at the same moment. */
     void powerOff(Collection<String> nodes);
 

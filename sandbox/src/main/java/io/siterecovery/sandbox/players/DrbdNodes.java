@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /** The machines of both sites, and the network between them. */
 final class DrbdNodes {
@@ -20,6 +21,7 @@ final class DrbdNodes {
         final List<EventStream> streams = new ArrayList<>();
         boolean powered = true;
         boolean loaded = true;
+        String bootId = UUID.randomUUID().toString();
 
         /** DRBD 8.4 is loaded, which the tools in the agent's image cannot use. */
         boolean inTreeModule;

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * The nodes of both sites, their network, and the DRBD devices on them. Each node's {@code
@@ -108,6 +109,7 @@ public final class DrbdWorld implements DrbdHosts {
             }
             kernels.accountWrites();
             kernel.powered = true;
+            kernel.bootId = UUID.randomUUID().toString();
             kernel.inTreeModule = false;
             kernel.loaded = true;
             kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::boot));
@@ -179,6 +181,13 @@ public final class DrbdWorld implements DrbdHosts {
     public boolean isPowered(String node) {
         synchronized (kernels) {
             return kernels.nodes.find(node).filter(n -> n.powered).isPresent();
+        }
+    }
+
+    @Override
+    public String bootId(String node) {
+        synchronized (kernels) {
+            return kernels.nodes.get(node).bootId;
         }
     }
 

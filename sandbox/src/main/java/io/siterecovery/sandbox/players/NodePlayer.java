@@ -6,9 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
-/** Simulates the kubelets: creates the Node objects and reports whether each host is powered on. */
+/**
+ * Simulates the kubelets: creates the Node objects and reports the power and the boot of each host.
+ */
 final class NodePlayer implements WorkQueue.Work {
 
     private static final String PATH = "/api/v1/nodes";
@@ -38,7 +39,7 @@ final class NodePlayer implements WorkQueue.Work {
             }
         }
         String ready = drbd.isPowered(name) ? "True" : "Unknown";
-        if (node.filter(n -> says(n, ready)).isPresent()) {
+        if (node.filter(n -> says(n, ready) && !hasUnreportedBoot(n, drbd)).isPresent()) {
             return true;
         }
         Response answer =
@@ -47,6 +48,15 @@ final class NodePlayer implements WorkQueue.Work {
             view.nodes.wrote(api.read(answer, Node.class));
         }
         return answer.ok();
+    }
+
+    /** Whether the host is on, and its Node does not show this boot yet. */
+    static boolean hasUnreportedBoot(Node node, DrbdHosts drbd) {
+        String name = node.getMetadata().getName();
+        return drbd.isPowered(name)
+                && (node.getStatus() == null
+                        || node.getStatus().getNodeInfo() == null
+                        || !drbd.bootId(name).equals(node.getStatus().getNodeInfo().getBootID()));
     }
 
     private static boolean says(Node node, String ready) {
@@ -79,7 +89,7 @@ final class NodePlayer implements WorkQueue.Work {
                 Map.of("podCIDR", "10.244.0.0/16"));
     }
 
-    private static Map<String, ?> status(String name, String ready) {
+    private Map<String, ?> status(String name, String ready) {
         // Has room for the VMs of the largest benchmark.
         Map<String, String> resources = Map.of("cpu", "16", "memory", "1Ti", "pods", "250");
         return Map.of(
@@ -96,12 +106,9 @@ final class NodePlayer implements WorkQueue.Work {
                                         ready.equals("True")
                                                 ? "KubeletReady"
                                                 : "NodeStatusUnknown")),
-                        // A node that is ready again has booted. A silent one keeps its last
-                        // report.
+                        // A silent node keeps its last report.
                         "nodeInfo",
-                        ready.equals("True")
-                                ? Map.of("bootID", UUID.randomUUID().toString())
-                                : Map.of(),
+                        ready.equals("True") ? Map.of("bootID", drbd.bootId(name)) : Map.of(),
                         "addresses",
                         List.of(Map.of("type", "Hostname", "address", name)),
                         "capacity",

@@ -10,12 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 
-/** The virt-launcher pods: one per VMI, already placed on its node. */
+/** The virt-launcher pods: one per VMI. */
 final class PodLauncher {
-
-    private static final String SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 
     private static final int GRACE_SECONDS = 30;
 
@@ -37,17 +34,33 @@ final class PodLauncher {
                 .findFirst();
     }
 
-    CompletableFuture<Boolean> create(
-            VmKey vm, GenericKubernetesResource vmi, String node, List<String> claims) {
-        return api.create(
-                        "/api/v1/namespaces/%s/pods".formatted(vm.namespace()),
-                        body(vm, vmi, node, claims))
-                .thenApply(this::remembered);
+    /** Creates a pod without a node; empty if the API server did not accept it. */
+    Optional<Pod> create(VmKey vm, GenericKubernetesResource vmi)
+            throws IOException, InterruptedException {
+        String pods = "/api/v1/namespaces/%s/pods".formatted(vm.namespace());
+        Response answer = ClusterApi.await(api.create(pods, body(vm, vmi)));
+        return answer.ok()
+                ? Optional.of(view.pods.wrote(api.read(answer, Pod.class)))
+                : Optional.empty();
+    }
+
+    static Optional<String> nodeOf(Pod pod) {
+        return Optional.ofNullable(pod.getSpec().getNodeName());
+    }
+
+    static boolean isRunning(Pod pod) {
+        return pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
+    }
+
+    /** Whether a pod of the VM is on a node whose kubelet is still starting. */
+    boolean awaitsKubelet(VmKey vm) {
+        return view.launcherPods(vm.namespace(), vm.name()).stream()
+                .flatMap(pod -> nodeOf(pod).stream())
+                .anyMatch(hosts::isBooting);
     }
 
     CompletableFuture<Boolean> markRunning(Pod pod) {
-        boolean running = pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
-        if (running) {
+        if (isRunning(pod)) {
             return CompletableFuture.completedFuture(true);
         }
         List<Map<String, String>> conditions =
@@ -133,15 +146,14 @@ final class PodLauncher {
                 .anyMatch(o -> o.getUid().equals(vmi.getMetadata().getUid()));
     }
 
-    private static String path(Pod pod) {
+    static String path(Pod pod) {
         return "/api/v1/namespaces/%s/pods/%s"
                 .formatted(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
     }
 
-    private static Map<String, ?> body(
-            VmKey vm, GenericKubernetesResource vmi, String node, List<String> claims) {
+    private static Map<String, ?> body(VmKey vm, GenericKubernetesResource vmi) {
         var volumes = new ArrayList<Map<String, ?>>();
-        for (String claim : claims) {
+        for (String claim : KubeVirt.pvcs(vmi)) {
             volumes.add(Map.of("name", claim, "persistentVolumeClaim", Map.of("claimName", claim)));
         }
         Object requests =
@@ -155,8 +167,8 @@ final class PodLauncher {
                 "Pod",
                 "metadata",
                 Map.of(
-                        "name",
-                        "virt-launcher-%s-%s".formatted(vm.name(), suffix()),
+                        "generateName",
+                        "virt-launcher-%s-".formatted(vm.name()),
                         "namespace",
                         vm.namespace(),
                         "labels",
@@ -173,8 +185,6 @@ final class PodLauncher {
                         List.of(owner("VirtualMachineInstance", vm.name(), uid))),
                 "spec",
                 Map.of(
-                        "nodeName",
-                        node,
                         "restartPolicy",
                         "Never",
                         "containers",
@@ -204,15 +214,5 @@ final class PodLauncher {
                 true,
                 "blockOwnerDeletion",
                 true);
-    }
-
-    private static String suffix() {
-        return ThreadLocalRandom.current()
-                .ints(5, 0, SUFFIX_LETTERS.length())
-                .collect(
-                        StringBuilder::new,
-                        (s, i) -> s.append(SUFFIX_LETTERS.charAt(i)),
-                        StringBuilder::append)
-                .toString();
     }
 }

@@ -28,13 +28,30 @@ final class VmInstances {
 
     CompletableFuture<Boolean> setStatus(
             VmKey key, GenericKubernetesResource vmi, Map<String, ?> status) {
+        return write(key, vmi, Map.of("uid", vmi.getMetadata().getUid()), status);
+    }
+
+    /** Hands the VMI to a node. Its guest boots only if admission accepts this write. */
+    CompletableFuture<Boolean> setNode(VmKey key, GenericKubernetesResource vmi, String node) {
+        return write(
+                key,
+                vmi,
+                Map.of(
+                        "uid",
+                        vmi.getMetadata().getUid(),
+                        "labels",
+                        Map.of("kubevirt.io/nodeName", node)),
+                Map.of("phase", "Scheduled", "nodeName", node, "conditions", List.of()));
+    }
+
+    private CompletableFuture<Boolean> write(
+            VmKey key,
+            GenericKubernetesResource vmi,
+            Map<String, ?> metadata,
+            Map<String, ?> status) {
         return api.merge(
                         KubeVirt.vmiPath(key.namespace(), key.name()),
-                        Map.of(
-                                "metadata",
-                                Map.of("uid", vmi.getMetadata().getUid()),
-                                "status",
-                                status))
+                        Map.of("metadata", metadata, "status", status))
                 .thenApply(
                         a -> {
                             if (a.ok()) {

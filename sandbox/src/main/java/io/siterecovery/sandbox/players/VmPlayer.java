@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Simulates KubeVirt for one VM at a time. Each reconcile advances the VM as far as possible.
  *
- * <p>Order of a start: VMI, pod and attachments, devices open, Running. Order of a stop: guest off,
- * devices closed, VMI final, pod gone, VMI gone, attachments gone.
+ * <p>Order of a start: VMI, pod, binding, attachments, devices open, Scheduled, Running. Order of a
+ * stop: guest off, devices closed, VMI final, pod gone, VMI gone, attachments gone.
  */
 final class VmPlayer implements WorkQueue.Work {
 
@@ -50,6 +50,7 @@ final class VmPlayer implements WorkQueue.Work {
     private final PodLauncher launcher;
     private final VmProblems problems;
     private final VmInstances instances;
+    private final PodScheduler scheduler;
     private final VmObjects vms;
     private final Later later;
 
@@ -80,6 +81,7 @@ final class VmPlayer implements WorkQueue.Work {
         this.launcher = new PodLauncher(api, view, hosts);
         this.problems = problems;
         this.instances = new VmInstances(api, view);
+        this.scheduler = new PodScheduler(api, view, instances);
         this.vms = new VmObjects(api, view);
         this.later = later;
     }
@@ -92,6 +94,9 @@ final class VmPlayer implements WorkQueue.Work {
     @Override
     public boolean reconcile(String key) throws IOException, InterruptedException {
         VmKey vm = VmKey.parse(key);
+        if (launcher.awaitsKubelet(vm)) {
+            return false;
+        }
         Optional<GenericKubernetesResource> wanted = view.vms.get(vm.namespace(), vm.name());
         Optional<GenericKubernetesResource> running = view.vmis.get(vm.namespace(), vm.name());
         if (running.isEmpty()) {
@@ -165,9 +170,8 @@ final class VmPlayer implements WorkQueue.Work {
 
     private boolean bringUp(VmKey key, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
-        List<String> claims = KubeVirt.pvcs(vmi);
         var disks = new ArrayList<Disk>();
-        for (String name : claims) {
+        for (String name : KubeVirt.pvcs(vmi)) {
             Optional<PersistentVolumeClaim> claim = view.claims.get(key.namespace(), name);
             if (claim.isEmpty()) {
                 String text = "PersistentVolumeClaim %s does not exist".formatted(name);
@@ -184,33 +188,45 @@ final class VmPlayer implements WorkQueue.Work {
         List<Disk> local =
                 disks.stream().filter(d -> !Provisioner.isLinstorVolume(d.volume())).toList();
         Optional<String> node =
-                pod.map(p -> p.getSpec().getNodeName())
+                pod.flatMap(PodLauncher::nodeOf)
                         .or(() -> picker.pick(vmi, existing(disks), existing(local)));
         if (node.isEmpty()) {
             String text = "no node takes it: not ready, tainted, or without a replica of its disks";
+            if (pod.isPresent()) {
+                scheduler.report(key, vmi, pod.get(), "Unschedulable", text);
+            }
             return wait(key, vmi, "Unschedulable", text, "ErrorUnschedulable");
         }
-        return place(key, vmi, claims, disks, pod, node.get());
+        if (pod.filter(PodLauncher::isRunning).isPresent()
+                && drbd.isPowered(node.get())
+                && !attacher.isOpen(key, drbdDisks(disks), node.get())) {
+            // The node has rebooted, and a launcher pod never starts twice.
+            return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
+        }
+        return place(key, vmi, disks, pod, node.get());
     }
 
     private boolean place(
             VmKey key,
             GenericKubernetesResource vmi,
-            List<String> claims,
             List<Disk> disks,
-            Optional<Pod> pod,
+            Optional<Pod> known,
             String node)
             throws IOException, InterruptedException {
         List<CompletableFuture<Boolean>> bound =
                 disks.stream().filter(d -> !VolumeBinder.isBound(d)).map(this::bind).toList();
-        CompletableFuture<Boolean> launched =
-                pod.isPresent()
-                        ? CompletableFuture.completedFuture(true)
-                        : launcher.create(key, vmi, node, claims);
-        Optional<String> refusal = attacher.attach(key, disks, node);
-        if (!ClusterApi.await(launched)) {
+        Optional<Pod> launched = known.isPresent() ? known : launcher.create(key, vmi);
+        if (launched.isEmpty()) {
             return false;
         }
+        Pod pod = launched.get();
+        if (PodLauncher.nodeOf(pod).isEmpty()) {
+            problems.clear(key);
+            if (!scheduler.bind(key, vmi, pod, node) || hosts.isBooting(node)) {
+                return false;
+            }
+        }
+        Optional<String> refusal = attacher.attach(key, disks, node);
         if (refusal.isEmpty()) {
             refusal = attacher.open(key, drbdDisks(disks), node);
         }
@@ -218,18 +234,19 @@ final class VmPlayer implements WorkQueue.Work {
             wait(key, vmi, "FailedAttachVolume", refusal.get(), "Starting");
             return false;
         }
-        attacher.used(key, disks, node);
-        launcher.podOf(key, vmi)
-                .ifPresent(p -> attacher.boot(key, p.getMetadata().getName(), disks, node));
         List<CompletableFuture<Boolean>> writes =
                 new ArrayList<>(attacher.markAttached(disks, node));
-        launcher.podOf(key, vmi).ifPresent(p -> writes.add(launcher.markRunning(p)));
+        writes.add(launcher.markRunning(pod));
         if (!KubeVirt.phase(vmi).equals("Scheduled")) {
-            writes.add(
-                    instances.setStatus(key, vmi, Map.of("phase", "Scheduled", "nodeName", node)));
+            writes.add(instances.setNode(key, vmi, node));
         }
         writes.addAll(bound);
-        return all(writes) && boot(key, vmi, node);
+        if (!all(writes)) {
+            return false;
+        }
+        attacher.used(key, disks, node);
+        attacher.boot(key, pod.getMetadata().getName(), disks, node);
+        return boot(key, vmi, node);
     }
 
     /** Binding takes two round trips of its own, beside those of the pod and the attachments. */

@@ -69,6 +69,7 @@ final class VmStatusPlayer implements WorkQueue.Work {
                                 "type", "Ready",
                                 "status", "False",
                                 "reason", vmi.isPresent() ? "GuestNotRunning" : "VMINotExists"));
+        vmi.flatMap(PodScheduler::unscheduled).ifPresent(conditions::add);
         problem.ifPresent(
                 p ->
                         conditions.add(

@@ -317,6 +317,20 @@ final class PlayersWorld implements AutoCloseable {
         human.load(new ByteArrayInputStream(FENCE.formatted(vm).getBytes(UTF_8))).delete();
     }
 
+    /**
+     * Installs a policy that refuses writes for which the expression is false, until it is closed.
+     */
+    AutoCloseable admitOnly(String operation, String resource, String expression) {
+        byte[] policy =
+                FENCE.replace("[kubevirt.io]", "['*']")
+                        .replace("CREATE", operation)
+                        .replace("virtualmachineinstances", resource)
+                        .replace("object.metadata.name != '%s'", expression)
+                        .getBytes(UTF_8);
+        human.load(new ByteArrayInputStream(policy)).create();
+        return () -> human.load(new ByteArrayInputStream(policy)).delete();
+    }
+
     private static final String FENCE =
             """
             apiVersion: admissionregistration.k8s.io/v1

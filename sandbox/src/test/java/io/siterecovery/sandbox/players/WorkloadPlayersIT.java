@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -403,6 +405,77 @@ class WorkloadPlayersIT {
 
         one.unfence("vm-f");
         soon().until(() -> one.runs("vm-f"));
+    }
+
+    @Test
+    void a_refused_binding_is_shown_and_tried_again_and_attaches_nothing() throws Exception {
+        replicated("disk-b", "alpha");
+        one.disk("disk-b");
+        try (var _ = one.admitOnly("CREATE", "pods/binding", "object.target.name != 'alpha'")) {
+            one.vm("vm-b", true, "disk-b");
+            soon().until(() -> unscheduled("vm-b").contains("it is fenced"));
+            Pod pod = one.launchers("vm-b").getFirst();
+            assertThat(pod.getSpec().getNodeName()).isNull();
+            assertThat(pod.getStatus().getConditions())
+                    .extracting(c -> c.getType() + " " + c.getStatus() + " " + c.getReason())
+                    .containsExactly("PodScheduled False SchedulerError");
+            assertThat(one.human.storage().v1().volumeAttachments().list().getItems()).isEmpty();
+            assertThat(drbd.isOpen("alpha", "disk-b")).isFalse();
+        }
+        soon().until(() -> one.runs("vm-b"));
+        assertThat(unscheduled("vm-b")).isEmpty();
+        assertThat(one.launchers("vm-b")).hasSize(1);
+    }
+
+    @Test
+    void a_pod_whose_vmi_gets_no_node_holds_the_disk_and_does_not_survive_a_reboot()
+            throws Exception {
+        replicated("disk-n", "alpha");
+        one.disk("disk-n");
+        try (var _ =
+                one.admitOnly(
+                        "UPDATE", "virtualmachineinstances", "!has(object.status.nodeName)")) {
+            one.vm("vm-n", true, "disk-n");
+            soon().until(() -> one.launchers("vm-n").stream().anyMatch(PodLauncher::isRunning));
+            String first = one.launchers("vm-n").getFirst().getMetadata().getUid();
+            assertThat(drbd.isOpen("alpha", "disk-n")).isTrue();
+            assertThat(KubeVirt.nodeName(Objects.requireNonNull(one.instance("vm-n")))).isNull();
+
+            drbd.powerOff("alpha");
+            drbd.powerOn("alpha");
+            soon().until(
+                            () ->
+                                    one.launchers("vm-n").stream()
+                                            .noneMatch(
+                                                    pod ->
+                                                            pod.getMetadata()
+                                                                    .getUid()
+                                                                    .equals(first)));
+        }
+        soon().until(() -> one.runs("vm-n"));
+    }
+
+    @Test
+    void a_reboot_that_the_api_server_missed_changes_the_boot_id() {
+        soon().until(() -> ready(two, "bravo").equals("True"));
+        String before = bootId(two, "bravo");
+        two.server.stop();
+        drbd.powerOff("bravo");
+        drbd.powerOn("bravo");
+        two.server.resume();
+        soon().ignoreExceptions().until(() -> !bootId(two, "bravo").equals(before));
+        assertThat(bootId(two, "bravo")).isEqualTo(drbd.bootId("bravo"));
+    }
+
+    private static String bootId(PlayersWorld world, String node) {
+        return world.human.nodes().withName(node).get().getStatus().getNodeInfo().getBootID();
+    }
+
+    private static String unscheduled(String vm) {
+        return Optional.ofNullable(one.instance(vm))
+                .flatMap(PodScheduler::unscheduled)
+                .map(condition -> condition.get("message"))
+                .orElse("");
     }
 
     private static void patchNode(String node, String merge) {

@@ -40,14 +40,21 @@ final class Evaluation {
     /** Returns all faults in the policy's order; none if a match condition does not hold. */
     List<Denial> run() {
         List<Denial> denials = new ArrayList<>();
-        for (Map.Entry<String, Expression> condition : policy.conditions().entrySet()) {
+        // As in Kubernetes, match conditions do not see the namespace, and one that does not hold
+        // outweighs the errors of the others.
+        Map<String, Object> early = new HashMap<>(inputs);
+        early.put("namespaceObject", Expression.value(null));
+        for (Expression condition : policy.conditions().values()) {
             try {
-                if (!condition.getValue().holds(inputs)) {
+                if (!condition.holds(early)) {
                     return List.of();
                 }
             } catch (CelFailure e) {
-                return policy.failsClosed() ? List.of(failed(condition.getValue(), e)) : List.of();
+                denials.add(failed(condition, e));
             }
+        }
+        if (!denials.isEmpty()) {
+            return policy.failsClosed() ? denials : List.of();
         }
         for (Policy.Validation validation : policy.validations()) {
             try {
@@ -108,7 +115,7 @@ final class Evaluation {
         request.putObject("kind")
                 .put("group", resource.group())
                 .put("version", resource.version())
-                .put("kind", resource.kind());
+                .put("kind", write.subresource().equals("binding") ? "Binding" : resource.kind());
         request.putObject("resource")
                 .put("group", resource.group())
                 .put("version", resource.version())

@@ -14,7 +14,6 @@ import io.siterecovery.sandbox.kubernetes.store.ObjectTable;
 import io.siterecovery.sandbox.kubernetes.store.Stored;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -157,17 +156,10 @@ public final class ValidatingPolicies {
                 found.add(tree(param));
             }
         } else {
-            Map<String, String> labels = Json.stringMap(ref.path("selector").path("matchLabels"));
-            String selector =
-                    String.join(
-                            ",",
-                            labels.entrySet().stream()
-                                    .map(e -> e.getKey() + "=" + e.getValue())
-                                    .toList());
-            var matches = Selector.parse(kind, selector, null);
             store.list(table, namespace).objects().stream()
-                    .filter(matches)
-                    .forEach(param -> found.add(tree(param)));
+                    .map(Stored::copy)
+                    .filter(param -> Selector.selects(ref.path("selector"), param))
+                    .forEach(found::add);
         }
         return found;
     }

@@ -15,6 +15,7 @@ import io.siterecovery.sandbox.kubernetes.discovery.OpenApi;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.siterecovery.sandbox.kubernetes.resources.Call;
 import io.siterecovery.sandbox.kubernetes.resources.Cluster;
+import io.siterecovery.sandbox.kubernetes.resources.PodBinder;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
@@ -176,7 +177,8 @@ final class Router {
         if (info.subresource().equals("binding")
                 && resource.table().equals("pods")
                 && request.method().equals("POST")) {
-            return bind(call, Json.text(Bodies.object(request), "target", "name"));
+            new PodBinder(cluster).bind(call, Bodies.object(request));
+            return created();
         }
         if (info.subresource().equals("log")
                 && resource.table().equals("pods")
@@ -191,24 +193,6 @@ final class Router {
             throw ApiError.noSuchPath();
         }
         return verbs.handle(request, call);
-    }
-
-    /** Assigns a pod to a node, as the scheduler does. */
-    private Reply bind(Call call, String node) {
-        cluster.writer()
-                .patch(
-                        call,
-                        pod -> {
-                            if (!Json.text(pod, "spec", "nodeName").isEmpty()) {
-                                throw ApiError.conflict(
-                                        call.resource(),
-                                        call.name(),
-                                        "pod is already assigned to a node");
-                            }
-                            Json.child(pod, "spec").put("nodeName", node);
-                            return pod;
-                        });
-        return created();
     }
 
     private static Reply created() {

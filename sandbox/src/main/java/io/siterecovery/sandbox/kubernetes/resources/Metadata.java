@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class Metadata {
     private static final String SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
+
+    /** A longer generateName is cut, so that the name has at most 63 characters. */
+    private static final int MAX_GENERATED_BASE = 63 - SUFFIX_LENGTH;
+
     private static final int MAX_NAME = 253;
     private static final Pattern SUBDOMAIN =
             Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
@@ -53,7 +57,10 @@ final class Metadata {
         }
         meta.remove("resourceVersion");
         if (Json.text(meta, "name").isEmpty() && !Json.text(meta, "generateName").isEmpty()) {
-            meta.put("name", Json.text(meta, "generateName") + suffix());
+            String base = Json.text(meta, "generateName");
+            meta.put(
+                    "name",
+                    base.substring(0, Math.min(base.length(), MAX_GENERATED_BASE)) + suffix());
         }
         meta.put("uid", UUID.randomUUID().toString()).put("creationTimestamp", now());
         if (countsGenerations) {

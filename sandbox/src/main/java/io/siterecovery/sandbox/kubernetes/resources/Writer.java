@@ -201,8 +201,7 @@ public final class Writer {
             ManagedFields.update(resource, next, before, call.manager(), call.subresource());
         }
         count(resource, next, before);
-        // A binding sets the one field of a pod that no update may.
-        validate(resource, next, call.subresource().equals("binding") ? next : before);
+        validate(resource, next, before);
         if (!next.equals(before)) {
             new RoleGuard(cluster.authorizer()).check(call, next);
         }

@@ -41,6 +41,11 @@ public final class AdmissionRows {
                 Row.of(AREA, "an agent patches only its own Node", AdmissionRows::ownNode)
                         .since(NODE_CLAIMS),
                 Row.of(AREA, "warnings and match conditions", AdmissionRows::warns).since(POLICIES),
+                Row.of(
+                                AREA,
+                                "a pod's binding is checked against every selected Node",
+                                BindingRows::admitted)
+                        .since(POLICIES),
                 Row.of(AREA, "a policy that makes no sense is refused", AdmissionRows::malformed)
                         .since(POLICIES));
     }

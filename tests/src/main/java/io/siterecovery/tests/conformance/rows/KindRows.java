@@ -25,6 +25,7 @@ public final class KindRows {
                 Row.of(AREA, "Namespace: label, phase, finalizer", KindRows::namespaces),
                 Row.of(AREA, "Node: status apart, taints checked", KindRows::nodes),
                 Row.of(AREA, "Pod: defaults, immutable spec, fields to select by", KindRows::pods),
+                Row.of(AREA, "Pod: bound once, through pods/binding", BindingRows::once),
                 Row.of(
                         AREA,
                         "PersistentVolumeClaim: needs, binding, immutability",

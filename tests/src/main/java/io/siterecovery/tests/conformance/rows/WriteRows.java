@@ -154,6 +154,9 @@ public final class WriteRows {
         String one = done(t.api().post(maps, body)).at("/metadata/name").asText();
         String other = done(t.api().post(maps, body)).at("/metadata/name").asText();
         assertThat(one).matches("g-[a-z0-9]{5}").isNotEqualTo(other);
+        String tooLong = meta("\"generateName\":\"" + "g".repeat(60) + "-\"");
+        assertThat(done(t.api().post(maps, tooLong)).at("/metadata/name").asText())
+                .matches("g{58}[a-z0-9]{5}");
         String widgets = t.widgets(t.named("generate"));
         String widget =
                 t.widget("x", "{\"size\":1,\"mode\":\"fast\"}")
