@@ -14,6 +14,7 @@ import picocli.CommandLine.HelpCommand;
         subcommands = {
             QuickstartCommand.class,
             HardwareCommand.Power.class,
+            HardwareCommand.Agents.class,
             HardwareCommand.Link.class,
             HardwareCommand.Api.class,
             HardwareCommand.Kafka.class,

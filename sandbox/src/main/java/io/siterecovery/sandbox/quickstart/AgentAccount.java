@@ -12,7 +12,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The account of a site's node agents at its API server, with the permissions of their manifest.
+ * The account of a site's node agents at its API server, with the permissions and the start-up
+ * taint's policy that their chart installs.
  */
 final class AgentAccount {
 
@@ -22,6 +23,7 @@ final class AgentAccount {
             SiteApi site, EmbeddedClusters clusters, Path home, StateFolder state) {
         ManifestRoles.of(home.resolve("drbd-agent/deploy/rbac.yaml")).grant(site, AGENTS);
         ManifestRoles.of(home.resolve("drbd-agent/deploy/rbac-actions.yaml")).grant(site, AGENTS);
+        RequesterPolicies.install(site, home.resolve("drbd-agent/deploy/startup-taint.yaml"));
         String kubeconfig = clusters.server(site.role()).kubeconfig("drbd-agent", AGENTS);
         try {
             JsonNode given = new YAMLMapper().readTree(kubeconfig);

@@ -57,13 +57,6 @@ public final class EmbeddedWorld implements AutoCloseable {
         return start(home, documented(folder, vmStop, vmBoot), Replicas.TWO_AT_DR);
     }
 
-    /** The same world with node agents that taint returning nodes, as on real clusters. */
-    public static EmbeddedWorld withStartupTaint(
-            Path folder, Path home, Duration vmStop, Duration vmBoot) {
-        QuickstartOptions options = documented(folder, vmStop, vmBoot);
-        return start(home, options, Replicas.TWO_AT_DR, TenantLayout.documented(options), true);
-    }
-
     /** The documented world, with deployments created through the tenant-manager. */
     public static EmbeddedWorld onboarded(
             Path folder, Path home, Duration vmStop, Duration vmBoot) {
@@ -91,7 +84,7 @@ public final class EmbeddedWorld implements AutoCloseable {
                 home, options, Replicas.DEFAULT, TenantLayout.onboarded(vms).withAgentActions());
     }
 
-    /** The same with the startup taint, on the given hosts, which it closes when it ends. */
+    /** The same on the given hosts, which it closes when it ends. */
     public static EmbeddedWorld withLayouts(
             Path folder,
             Path home,
@@ -101,11 +94,7 @@ public final class EmbeddedWorld implements AutoCloseable {
             DrbdHosts hosts) {
         QuickstartOptions options = documented(folder, vmStop, vmBoot).on(() -> hosts);
         return start(
-                home,
-                options,
-                Replicas.DEFAULT,
-                TenantLayout.onboarded(vms).withAgentActions(),
-                true);
+                home, options, Replicas.DEFAULT, TenantLayout.onboarded(vms).withAgentActions());
     }
 
     /**
@@ -168,15 +157,6 @@ public final class EmbeddedWorld implements AutoCloseable {
 
     private static EmbeddedWorld start(
             Path home, QuickstartOptions options, Replicas replicas, TenantLayout inhabitants) {
-        return start(home, options, replicas, inhabitants, false);
-    }
-
-    private static EmbeddedWorld start(
-            Path home,
-            QuickstartOptions options,
-            Replicas replicas,
-            TenantLayout inhabitants,
-            boolean startupTaint) {
         CleanupStack cleanup = new CleanupStack();
         StateFolder state = cleanup.hold(StateFolder.take(options.state()));
         try {
@@ -188,8 +168,7 @@ public final class EmbeddedWorld implements AutoCloseable {
                             state,
                             cleanup,
                             new ProgressPrinter(System.out),
-                            home,
-                            startupTaint);
+                            home);
             return new EmbeddedWorld(cleanup, state, world);
         } catch (RuntimeException e) {
             cleanup.close();
@@ -317,6 +296,11 @@ public final class EmbeddedWorld implements AutoCloseable {
 
     public void startAgent(String node) {
         world.hardware().startAgent(node);
+    }
+
+    /** As {@code bin/sandbox agents off|on}. */
+    public void switchAgents(String cluster, boolean on) {
+        world.hardware().switchAgents(role(cluster), on);
     }
 
     /** Interrupts only the replication between the sites. */

@@ -65,6 +65,8 @@ final class FaultInjector {
                                             clusters,
                                             Duration.ofSeconds(Long.parseLong(names.getFirst()))),
                             this::powerOn);
+            case "agents off" -> agents(names, false);
+            case "agents on" -> agents(names, true);
             case "link cut" -> link(names, true);
             case "link heal" -> link(names, false);
             case "api stop" -> api(names, false);
@@ -132,9 +134,11 @@ final class FaultInjector {
             return Response.done("%s is already on; nothing was changed", site.cluster());
         }
         hardware.powerOn(site, virtApiStart);
-        return Response.done(
-                "%s is on. Its API server is up, and its nodes and agents are starting",
-                site.cluster());
+        return hardware.areAgentsOff(site)
+                ? isOnWithoutAgents(site.cluster(), site)
+                : Response.done(
+                        "%s is on. Its API server is up, and its nodes and agents are starting",
+                        site.cluster());
     }
 
     private Response powerOff(String node) {
@@ -158,11 +162,45 @@ final class FaultInjector {
             return Response.done("%s is already on; nothing was changed", node);
         }
         hardware.powerOn(node);
-        return Response.done("%s is on, and its agent is starting", node);
+        return hardware.areAgentsOff(site)
+                ? isOnWithoutAgents(node, site)
+                : Response.done("%s is on, and its agent is starting", node);
+    }
+
+    private static Response isOnWithoutAgents(String name, Role site) {
+        return Response.done(
+                "%s is on, but the site's agents are off. To start them: bin/sandbox agents on %s",
+                name, site.cluster());
     }
 
     private long disksInUse(List<String> nodes) {
         return nodes.stream().mapToLong(node -> drbd.openOn(node).size()).sum();
+    }
+
+    // --- agents ---
+
+    private Response agents(List<String> names, boolean on) {
+        String name = String.join(" ", names);
+        Optional<Role> site = site(name);
+        if (site.isEmpty()) {
+            return Response.refused(
+                    "unknown site %s. Valid names: %s, %s",
+                    quoted(name), describe(Role.PRIMARY), describe(Role.DR));
+        }
+        String cluster = site.get().cluster();
+        if (hardware.areAgentsOff(site.get()) != on) {
+            return Response.done(
+                    "the agents of %s are already %s; nothing was changed",
+                    cluster, on ? "on" : "off");
+        }
+        hardware.switchAgents(site.get(), on);
+        return on
+                ? Response.done(
+                        "the agents of %s are on, and run on every node that has power", cluster)
+                : Response.done(
+                        "the agents of %s are off, and stay off after a power cut. To start them:"
+                                + " bin/sandbox agents on %1$s",
+                        cluster);
     }
 
     // --- links ---

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +36,7 @@ final class Hardware {
     private final Map<String, AgentConfig> configs = new HashMap<>();
     private final Map<String, DrbdAgent> agents = new HashMap<>();
     private final Set<Role> dark = EnumSet.noneOf(Role.class);
+    private final Set<Role> agentsOff = EnumSet.noneOf(Role.class);
     private @Nullable DrbdOperator operator;
 
     Hardware(
@@ -52,7 +52,7 @@ final class Hardware {
 
     /** Runs the agent of a node, now and whenever the node starts. */
     synchronized void runAgent(AgentConfig agent) {
-        configs.put(agent.node(), agent.inBoot(UUID.randomUUID().toString()));
+        configs.put(agent.node(), agent);
         startAgent(agent.node());
     }
 
@@ -92,6 +92,7 @@ final class Hardware {
             powerOff(site);
         }
         site.nodes().forEach(configs::remove);
+        agentsOff.remove(site);
         model().linstor().destroy(site.nodes());
     }
 
@@ -116,13 +117,24 @@ final class Hardware {
     private void powerOff(Collection<String> nodes) {
         stopAgents(nodes);
         drbd.powerOff(nodes);
-        nodes.forEach(
-                node ->
-                        configs.computeIfPresent(
-                                node, (_, agent) -> agent.inBoot(UUID.randomUUID().toString())));
     }
 
     // --- agents ---
+
+    /** Agents that are off stay off when their nodes boot, as if their image were missing. */
+    synchronized void switchAgents(Role site, boolean on) {
+        if (on) {
+            agentsOff.remove(site);
+            site.nodes().forEach(this::startAgent);
+        } else {
+            agentsOff.add(site);
+            stopAgents(site.nodes());
+        }
+    }
+
+    synchronized boolean areAgentsOff(Role site) {
+        return agentsOff.contains(site);
+    }
 
     /** Ends agents. Their nodes continue. */
     synchronized void stopAgents(Collection<String> nodes) {
@@ -135,8 +147,9 @@ final class Hardware {
 
     synchronized void startAgent(String node) {
         AgentConfig config = configs.get(node);
-        if (config != null && !agents.containsKey(node)) {
-            DrbdAgent agent = cleanup.hold(new DrbdAgent(config));
+        boolean off = agentsOff.stream().anyMatch(site -> site.nodes().contains(node));
+        if (config != null && !off && drbd.isPowered(node) && !agents.containsKey(node)) {
+            DrbdAgent agent = cleanup.hold(new DrbdAgent(config.inBoot(drbd.bootId(node))));
             agents.put(node, agent);
             agent.start();
         }

@@ -50,6 +50,29 @@ public abstract class HardwareCommand implements Callable<Integer> {
         }
     }
 
+    /** {@code bin/sandbox agents}. */
+    @Command(
+            name = "agents",
+            description = {
+                "Stop or start a site's node agents in a running quickstart.",
+                "VMs and replication keep running. Agents that are off stay off after a power cut."
+            })
+    public static final class Agents extends HardwareCommand {
+        @Parameters(index = "0", paramLabel = "off|on")
+        private String what = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "CLUSTER",
+                description = "cluster1 (primary) or cluster2 (dr)")
+        private String name = "";
+
+        @Override
+        List<String> arguments() {
+            return arguments("agents", what, List.of("off", "on"), List.of(name));
+        }
+    }
+
     /** {@code bin/sandbox link}. */
     @Command(
             name = "link",

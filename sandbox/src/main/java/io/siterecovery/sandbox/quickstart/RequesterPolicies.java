@@ -25,8 +25,7 @@ final class RequesterPolicies {
                         : List.of("policy-orders-of-all.yaml");
         for (String file : files) {
             try {
-                read(home.resolve("deploy").resolve(file))
-                        .forEach(policy -> api.ensure(kind(policy), policy));
+                install(api, home.resolve("deploy").resolve(file));
             } catch (QuickstartFailure e) {
                 progress.log(
                         "some failovers will not record their requester: %s",
@@ -34,6 +33,10 @@ final class RequesterPolicies {
                 return;
             }
         }
+    }
+
+    static void install(SiteApi api, Path manifest) {
+        read(manifest).forEach(policy -> api.ensure(kind(policy), policy));
     }
 
     private static ResourceKind kind(ObjectNode policy) {

@@ -46,7 +46,6 @@ final class World {
     private final StateFolder state;
     private final CleanupStack cleanup;
     private final ProgressPrinter progress;
-    private final boolean startupTaint;
     private final Map<Role, SiteApi> apis = new EnumMap<>(Role.class);
     private final Map<Role, WorkloadPlayers> players = new EnumMap<>(Role.class);
     private @Nullable Clusters clusters;
@@ -66,15 +65,13 @@ final class World {
             TenantLayout tenants,
             StateFolder state,
             CleanupStack cleanup,
-            ProgressPrinter progress,
-            boolean startupTaint) {
+            ProgressPrinter progress) {
         this.options = options;
         this.replicas = replicas;
         this.tenants = tenants;
         this.state = state;
         this.cleanup = cleanup;
         this.progress = progress;
-        this.startupTaint = startupTaint;
     }
 
     static World start(
@@ -85,24 +82,7 @@ final class World {
             CleanupStack cleanup,
             ProgressPrinter progress,
             Path home) {
-        return start(options, replicas, inhabitants, state, cleanup, progress, home, false);
-    }
-
-    /**
-     * @param startupTaint whether node agents may taint their nodes, as in a pod; VMs then wait
-     *     until DRBD is connected
-     */
-    static World start(
-            QuickstartOptions options,
-            Replicas replicas,
-            TenantLayout inhabitants,
-            StateFolder state,
-            CleanupStack cleanup,
-            ProgressPrinter progress,
-            Path home,
-            boolean startupTaint) {
-        World world =
-                new World(options, replicas, inhabitants, state, cleanup, progress, startupTaint);
+        World world = new World(options, replicas, inhabitants, state, cleanup, progress);
         world.start(home);
         return world;
     }
@@ -353,10 +333,9 @@ final class World {
             List<String> drbdsetup = hosts().drbdsetupCommand(node, folder);
             AgentConfig agent = new AgentConfig(node, siteId, drbdsetup, kafka);
             if (account.isPresent()) {
-                agent = agent.withActions(account.get());
-                if (startupTaint) {
-                    agent = agent.in(account.get(), NOT_READY_LIMIT, AgentConfig.GONE_AFTER);
-                }
+                agent =
+                        agent.withActions(account.get())
+                                .in(account.get(), NOT_READY_LIMIT, AgentConfig.GONE_AFTER);
             }
             hardware().runAgent(agent);
         }

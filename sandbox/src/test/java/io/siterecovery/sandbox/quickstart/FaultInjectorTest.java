@@ -10,6 +10,8 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import io.siterecovery.sandbox.quickstart.FaultInjector.Response;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Each command is carried out, or refused with the correct command. */
 class FaultInjectorTest {
@@ -60,6 +63,38 @@ class FaultInjectorTest {
         assertThat(done("power on " + HERE)).contains("is on");
         assertThat(drbd.isPowered(HERE)).isTrue();
         assertThat(done("power on " + HERE)).contains("is already on; nothing was changed");
+    }
+
+    @Test
+    void agents_that_are_off_stay_off_across_a_power_cut() {
+        assertThat(done("agents on cluster1")).contains("already on; nothing was changed");
+        assertThat(done("agents off primary")).contains("bin/sandbox agents on cluster1");
+        assertThat(done("agents off cluster1")).contains("already off; nothing was changed");
+        done("power off " + HERE);
+        done("power off " + THERE);
+        assertThat(done("power on " + HERE)).contains("the site's agents are off");
+        assertThat(done("power on " + THERE)).contains("its agent is starting");
+        assertThat(done("agents on cluster1")).contains("the agents of cluster1 are on");
+    }
+
+    @Test
+    void agents_are_switched_only_for_a_whole_workload_site() {
+        for (String name : List.of("cluster3", HERE, "100%s")) {
+            assertThat(refused("agents off " + name))
+                    .isEqualTo(
+                            "unknown site \""
+                                    + name
+                                    + "\". Valid names: cluster1 (primary), cluster2 (dr)");
+        }
+        StringWriter errors = new StringWriter();
+        CommandLine command =
+                new CommandLine(new HardwareCommand.Agents()).setErr(new PrintWriter(errors));
+        assertThat(command.execute("stop", "cluster1")).isEqualTo(2);
+        assertThat(command.execute("off")).isEqualTo(2);
+        assertThat(errors.toString())
+                .contains(
+                        "agents expects off or on, not stop",
+                        "Missing required parameter: 'CLUSTER'");
     }
 
     @Test

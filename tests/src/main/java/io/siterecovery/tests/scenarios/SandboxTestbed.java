@@ -1,9 +1,7 @@
 package io.siterecovery.tests.scenarios;
 
 import static java.util.Objects.requireNonNull;
-import static org.awaitility.Awaitility.await;
 
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.lab.Lab;
 import io.siterecovery.sandbox.players.DrbdBehavior;
@@ -16,16 +14,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A world of the sandbox, on its model of DRBD or in the lab. It serves many trials. */
@@ -50,7 +44,6 @@ final class SandboxTestbed implements Testbed, AutoCloseable {
     private final Pgctl pgctl;
     private final SampledDisks disks;
     private final Map<Layout, String> resources = new HashMap<>();
-    private final Map<Site, Set<String>> boots = new EnumMap<>(Site.class);
 
     /**
      * @param lab the folder with the kernel and DRBD; empty for the model
@@ -160,10 +153,7 @@ final class SandboxTestbed implements Testbed, AutoCloseable {
             case Fault.NodeCut(var site, var node) ->
                     world.hosts().cutLinks(List.of(node), site.other().sandboxNodes());
             case Fault.Isolation(var site) -> world.isolate(site.sandboxCluster());
-            case Fault.SitePower(var site) -> {
-                boots.put(site, untaintedBoots(site, site.sandboxNodes()));
-                world.powerOff(site.sandboxCluster());
-            }
+            case Fault.SitePower(var site) -> world.powerOff(site.sandboxCluster());
             case Fault.NodePower(_, var node) -> world.powerOffNode(node);
             case Fault.AgentStop(var node) -> world.stopAgent(node);
         }
@@ -176,53 +166,10 @@ final class SandboxTestbed implements Testbed, AutoCloseable {
             case Fault.NodeCut(var site, var node) ->
                     world.hosts().healLinks(List.of(node), site.other().sandboxNodes());
             case Fault.Isolation(var site) -> world.reach(site.sandboxCluster());
-            case Fault.SitePower(var site) -> powerOn(site);
-            case Fault.NodePower(var site, var node) -> powerOn(site, node);
+            case Fault.SitePower(var site) -> world.powerOn(site.sandboxCluster());
+            case Fault.NodePower(_, var node) -> world.powerOnNode(node);
             case Fault.AgentStop(var node) -> world.startAgent(node);
         }
-    }
-
-    /**
-     * The start-up taint needs agents that start before KubeVirt, whose virt-api took 25 s on real
-     * nodes. Here it takes until they have, so that a busy machine changes nothing.
-     */
-    private void powerOn(Site site) {
-        world.powerOn(site.sandboxCluster(), PACE.limit());
-        awaitStartupTaint(site, site.sandboxNodes(), boots.getOrDefault(site, Set.of()));
-        world.interruptVirtApi(site.sandboxCluster(), Duration.ZERO);
-    }
-
-    /** The same order for one node. The cordon stands for a virt-handler that is still starting. */
-    private void powerOn(Site site, String node) {
-        Set<String> before = untaintedBoots(site, List.of(node));
-        clusters.cordon(site, node, true);
-        world.powerOnNode(node);
-        awaitStartupTaint(site, List.of(node), before);
-        clusters.cordon(site, node, false);
-    }
-
-    private void awaitStartupTaint(Site site, List<String> nodes, Set<String> earlierBoots) {
-        await().ignoreExceptions()
-                .pollInterval(PACE.poll())
-                .atMost(PACE.limit())
-                .until(() -> Collections.disjoint(untaintedBoots(site, nodes), earlierBoots));
-    }
-
-    /** For each node without the start-up taint, the boot in which its agent removed it. */
-    private Set<String> untaintedBoots(Site site, List<String> nodes) {
-        return clusters.list(site, ResourceKind.NODE).stream()
-                .filter(node -> nodes.contains(Clusters.name(node)))
-                .filter(
-                        node ->
-                                !node.at("/spec/taints")
-                                        .findValuesAsText("key")
-                                        .contains(ApiGroups.NODE_NOT_READY))
-                .map(
-                        node ->
-                                node.at("/metadata/annotations")
-                                        .path(ApiGroups.PREFIX + "drbd-opened-boot")
-                                        .asText())
-                .collect(Collectors.toSet());
     }
 
     @Override

@@ -138,7 +138,7 @@ class EmergencyE2E {
 
     @Test
     void a_quorum_at_the_other_site_moves_it_without_a_humans_word_and_without_loss() {
-        try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withStartupTaint)) {
+        try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
             protect(in);
             in.world.apiServer("cluster1").stop();
             in.dr.apply(emergency(NAMESPACE, "api-only", GROUP, true));
@@ -180,7 +180,7 @@ class EmergencyE2E {
     @Test
     @Tag("full")
     void a_site_that_returns_starts_nothing_however_long_the_control_plane_is_away() {
-        try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withStartupTaint)) {
+        try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
             protect(in);
             in.world.powerOff("cluster1");
             typeWhatStatusPrints(in);
