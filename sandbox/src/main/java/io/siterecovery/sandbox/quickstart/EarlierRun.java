@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.quickstart;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.OrdererPolicy;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.StartGuardPolicy;
 import io.siterecovery.platform.Selector;
 import java.util.List;
 
@@ -68,6 +69,7 @@ record EarlierRun(SiteApi api) {
                     .filter(
                             found ->
                                     found.name().startsWith(ApiGroups.FENCE)
+                                            || found.name().startsWith(StartGuardPolicy.name(""))
                                             || found.name().startsWith(OrdererPolicy.name("")))
                     .forEach(found -> api.delete(kind, found));
         }

@@ -7,27 +7,24 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Taint;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
 import io.siterecovery.agent.KubernetesAccess;
+import io.siterecovery.model.StartGuard;
 import io.siterecovery.sandbox.kubernetes.faults.Fault;
 import io.siterecovery.sandbox.kubernetes.faults.Faults;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,46 +38,8 @@ class StartupTaintIT {
 
     private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
     private static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
-    private static final String UNRELEASED = "siterecovery.trilio.io/drbd-unreleased";
+    private static final String RELEASE = "siterecovery.trilio.io/drbd-release";
     private static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
-    private static final String PROTECTED_VM =
-            """
-            apiVersion: v1
-            kind: Node
-            metadata:
-              name: neighbour
-              annotations:
-                siterecovery.trilio.io/drbd-primaries: pvc-1
-                siterecovery.trilio.io/drbd-opened-boot: b
-            ---
-            apiVersion: v1
-            kind: PersistentVolume
-            metadata: {name: pvc-1}
-            spec:
-              accessModes: [ReadWriteMany]
-              capacity: {storage: 1Gi}
-              claimRef: {namespace: default, name: disk}
-              csi: {driver: linstor.csi.linbit.com, volumeHandle: pvc-1}
-            ---
-            apiVersion: kubevirt.io/v1
-            kind: VirtualMachine
-            metadata:
-              name: db
-              namespace: default
-              annotations: {siterecovery.trilio.io/claim: prod/default.db/1/1}
-            spec:
-              runStrategy: Always
-              template:
-                spec:
-                  domain: {devices: {}}
-                  volumes: [{name: root, persistentVolumeClaim: {claimName: disk}}]
-            ---
-            apiVersion: siterecovery.trilio.io/v1alpha1
-            kind: ProtectionGroup
-            metadata: {name: db, namespace: default}
-            spec:
-              virtualMachines: [{name: db}]
-            """;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final String PEER = " name:r0 peer-node-id:1 conn-name:bravo";
@@ -101,6 +60,11 @@ class StartupTaintIT {
     static void serve() throws IOException {
         cluster = new AgentCluster(shared);
         admin = cluster.admin;
+        cluster.addNode("bravo");
+        try (var crd =
+                Files.newInputStream(Path.of("../resource-model/crds/protection-group-crd.yaml"))) {
+            admin.load(crd).create();
+        }
     }
 
     @AfterAll
@@ -186,33 +150,14 @@ class StartupTaintIT {
     }
 
     @Test
-    void what_the_other_site_took_over_has_to_be_released_and_what_this_site_did_has_not()
+    void a_former_primary_whose_only_peer_is_at_the_other_site_opens_at_the_limit()
             throws IOException {
-        String near = "near-" + name;
-        cluster.addNode(near);
         remember("r0");
-        dump("Secondary", PEER + " connection:Connected role:Primary");
-        start(LONG);
-        await().atMost(TIMEOUT).until(() -> "r0".equals(annotation(UNRELEASED)));
-        assertThat(node().getSpec().getTaints())
-                .filteredOn(taint -> taint.getKey().equals(NOT_READY))
-                .extracting(Taint::getValue)
-                .containsExactly("unreleased");
-        annotate("siterecovery.trilio.io/drbd-release", "r0");
-        awaitTainted(false);
-        await().atMost(TIMEOUT).until(() -> annotation(UNRELEASED).isEmpty());
-
-        agent.ifPresent(DrbdAgent::close);
-        remember("r0");
-        dump(
-                "Secondary",
-                " name:r0 peer-node-id:1 conn-name:" + near + " connection:Connected role:Primary");
-        // The node stays closed until the dump ends.
-        Path dump = child.resolve("dump");
-        Files.writeString(dump, Files.readString(dump).replace("exists -\n", ""));
-        start(LONG);
-        awaitTainted(true);
-        say("exists -");
+        dump("Secondary", CONNECTING.replace("bravo", "far"));
+        start(Duration.ofSeconds(2));
+        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
+        assertThat(events().getFirst().getMessage())
+                .contains("Removed taint", "r0 (far is Connecting)");
         awaitTainted(false);
     }
 
@@ -264,71 +209,49 @@ class StartupTaintIT {
     }
 
     @Test
-    void after_a_reboot_a_node_without_a_replica_waits_for_a_protected_vm_that_may_have_moved()
-            throws IOException {
+    void after_a_reboot_it_stands_in_for_a_start_guard_that_is_not_enforced() throws IOException {
         Files.writeString(child.resolve("dump"), "exists -\n");
-        start(LONG);
+        start(Duration.ofSeconds(1));
         await().atMost(TIMEOUT).until(() -> "first".equals(annotation(OPENED_BOOT)));
-        cluster.installKubeVirt();
-        admin.load(
-                        Files.newInputStream(
-                                Path.of("../resource-model/crds/protection-group-crd.yaml")))
-                .create();
-        admin.load(new ByteArrayInputStream(PROTECTED_VM.getBytes(StandardCharsets.UTF_8)))
-                .create();
 
+        guard(false, "first");
         reboot("second");
-        await().atMost(TIMEOUT).until(() -> "pvc-1".equals(annotation(UNRELEASED)));
-        assertThat(taints()).contains(NOT_READY);
-        annotate("siterecovery.trilio.io/drbd-release", "pvc-1");
-        await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
-        awaitTainted(false);
-
-        // A user created the VM again while the control plane could not reach this site.
         await().atMost(TIMEOUT)
-                .until(() -> annotation("siterecovery.trilio.io/drbd-release").isEmpty());
-        PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
-        admin.genericKubernetesResources("kubevirt.io/v1", "VirtualMachine")
-                .inNamespace("default")
-                .withName("db")
-                .patch(merge, "{\"metadata\":{\"annotations\":null}}");
-        admin.genericKubernetesResources("siterecovery.trilio.io/v1alpha1", "ProtectionGroup")
-                .inNamespace("default")
-                .withName("db")
-                .subresource("status")
-                .patch(merge, "{\"status\":{\"activeCluster\":\"here\"}}");
-        await().atMost(TIMEOUT).until(() -> annotation(UNRELEASED).isEmpty());
-        reboot("unmarked");
-        await().atMost(TIMEOUT).until(() -> "pvc-1".equals(annotation(UNRELEASED)));
-        annotate("siterecovery.trilio.io/drbd-release", "pvc-1");
-        await().atMost(TIMEOUT).until(() -> "unmarked".equals(annotation(OPENED_BOOT)));
+                .until(
+                        () ->
+                                events().stream()
+                                        .anyMatch(
+                                                e ->
+                                                        e.getReason()
+                                                                .equals("ActiveSiteUnconfirmed")));
+        assertThat(taints()).contains(NOT_READY);
+        guard(false, "second");
+        await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
 
-        // The neighbour's kubelet is alive, so its note is current and no release is needed.
-        admin.nodes()
-                .withName("neighbour")
-                .subresource("status")
-                .patch(
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"status\":{\"nodeInfo\":{\"bootID\":\"b\"}}}");
-        admin.resource(
-                        new LeaseBuilder()
-                                .withNewMetadata()
-                                .withName("neighbour")
-                                .withNamespace("kube-node-lease")
-                                .endMetadata()
-                                .withNewSpec()
-                                .withRenewTime(ZonedDateTime.now(ZoneOffset.UTC))
-                                .endSpec()
-                                .build())
-                .create();
         reboot("third");
+        awaitTainted(true);
+        annotate(RELEASE, "*");
         await().atMost(TIMEOUT).until(() -> "third".equals(annotation(OPENED_BOOT)));
+        assertThat(annotation(RELEASE)).as("what the policy accepts").isEqualTo("third");
+
+        guard(true, "second");
+        reboot("fourth");
+        await().atMost(TIMEOUT).until(() -> "fourth".equals(annotation(OPENED_BOOT)));
+        assertThat(annotation(RELEASE)).as("a release lasts for one boot").isEmpty();
+        assertThat(taints()).doesNotContain(NOT_READY);
+    }
+
+    private static void guard(boolean enforced, String releasedBoot) {
+        StartGuard guard = new StartGuard(enforced, Set.of("db"), Set.of(releasedBoot), Set.of());
+        admin.namespaces()
+                .withName("default")
+                .patch(PatchContext.of(PatchType.JSON_MERGE), guard.patch("prod").toString());
     }
 
     private void reboot(String id) {
         agent.ifPresent(DrbdAgent::close);
         boot = id;
-        start(LONG);
+        start(Duration.ofSeconds(1));
     }
 
     private void start(Duration limit) {

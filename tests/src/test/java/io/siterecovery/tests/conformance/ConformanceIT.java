@@ -32,7 +32,7 @@ class ConformanceIT {
 
     @TestFactory
     Stream<DynamicTest> rows() {
-        return Suite.rows().stream()
+        return Stream.concat(Suite.rows().stream(), StartGuardRows.rows().stream())
                 .map(
                         row ->
                                 DynamicTest.dynamicTest(

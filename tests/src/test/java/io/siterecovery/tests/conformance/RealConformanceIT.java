@@ -2,6 +2,7 @@ package io.siterecovery.tests.conformance;
 
 import io.siterecovery.tests.clusters.RealCluster;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,8 @@ class RealConformanceIT {
         RealCluster cluster = RealCluster.start("cluster1", dir.resolve("cluster"));
         Target target = new Target(cluster.administrator("admin"), dir.resolve("kubectl"));
         Row policy = Row.of("admission", "the start-up taint", StartupTaintPolicy::check);
-        return Stream.concat(Suite.rows().stream(), Stream.of(policy))
+        return Stream.of(Suite.rows(), List.of(policy), StartGuardRows.rows())
+                .flatMap(List::stream)
                 .filter(row -> row.sinceMinor() <= target.minor())
                 .filter(row -> !row.title().endsWith(STREAMING_LIST))
                 .map(row -> DynamicTest.dynamicTest(row.title(), () -> row.check().run(target)))

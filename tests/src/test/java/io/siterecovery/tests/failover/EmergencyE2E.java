@@ -28,9 +28,6 @@ class EmergencyE2E {
     private static final String VM = "web-vm-1";
     private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
 
-    /** Shorter than a node stays closed for any other reason. */
-    private static final Duration SOON = Duration.ofSeconds(25);
-
     /**
      * Changes at the surviving site take effect, and are copied to the other one when it returns.
      */
@@ -193,28 +190,22 @@ class EmergencyE2E {
     private static void returnsBeforeTheControlPlane(FailoverWorld in, Duration away) {
         in.world.controlPlane().kill();
         in.world.powerOn("cluster1");
+        String why = "{.status.conditions[?(@.type==\"PodScheduled\")].message}";
         await().atMost(TIMEOUT)
                 .until(
-                        () ->
-                                taints(in)
-                                        .lines()
-                                        .allMatch(
-                                                node -> node.contains(NOT_READY + "=unreleased")));
+                        () -> in.primary.field("vmi", VM, NAMESPACE, why),
+                        text -> text.contains("the protected VM cannot start"));
+        await().atMost(TIMEOUT).until(() -> !taints(in).contains(NOT_READY));
         await().during(away)
                 .atMost(away.plus(TIMEOUT))
                 .untilAsserted(
                         () -> {
                             assertThat(in.world.drbd().doubleUses()).isEmpty();
                             assertThat(phase(in.primary, NAMESPACE, VM)).isNotEqualTo("Running");
-                            assertThat(taints(in).lines())
-                                    .as("also nodes without a replica")
-                                    .hasSizeGreaterThan(1)
-                                    .allMatch(node -> node.contains(NOT_READY));
                         });
         assertThat(halted(in.primary)).isFalse();
         in.world.controlPlane().revive();
         await().atMost(TIMEOUT).until(() -> halted(in.primary));
-        await().atMost(SOON).until(() -> !taints(in).contains(NOT_READY));
         assertThat(in.world.drbd().doubleUses()).isEmpty();
         assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
     }

@@ -63,7 +63,7 @@ class ReturningSiteE2E {
             await().atMost(TIMEOUT)
                     .until(() -> !whyUnscheduled(in).isEmpty() || !drbd.doubleUses().isEmpty());
             assertThat(drbd.doubleUses()).as("open at both sites").isEmpty();
-            assertThat(whyUnscheduled(in)).contains("ValidatingAdmissionPolicy", "denied request");
+            assertThat(whyUnscheduled(in)).contains("the protected VM cannot start");
             await().atMost(TIMEOUT)
                     .until(
                             () ->
