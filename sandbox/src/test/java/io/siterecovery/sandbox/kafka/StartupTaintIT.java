@@ -42,6 +42,10 @@ class StartupTaintIT {
     private static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofMinutes(2);
+
+    /** Leaves a starting agent enough time to read DRBD's state. */
+    private static final Duration SHORT = Duration.ofSeconds(8);
+
     private static final String PEER = " name:r0 peer-node-id:1 conn-name:bravo";
     private static final String CONNECTED = PEER + " connection:Connected role:Secondary";
     private static final String CONNECTING = PEER + " connection:Connecting role:Unknown";
@@ -115,7 +119,7 @@ class StartupTaintIT {
     @Test
     void it_is_removed_at_the_limit_with_a_warning_that_names_the_resources() throws IOException {
         dump("Secondary", CONNECTING);
-        start(Duration.ofSeconds(8));
+        start(SHORT);
         awaitTainted(true);
         awaitTainted(false);
         await().atMost(TIMEOUT).until(() -> !events().isEmpty());
@@ -134,7 +138,7 @@ class StartupTaintIT {
         // A power failure, so the agent never sees a demotion.
         agent.ifPresent(DrbdAgent::close);
         dump("Secondary", CONNECTING);
-        start(Duration.ofSeconds(2));
+        start(SHORT);
         awaitTainted(true);
         await().atMost(TIMEOUT).until(() -> !events().isEmpty());
         assertThat(taints()).contains(NOT_READY);
@@ -154,7 +158,7 @@ class StartupTaintIT {
             throws IOException {
         remember("r0");
         dump("Secondary", CONNECTING.replace("bravo", "far"));
-        start(Duration.ofSeconds(2));
+        start(SHORT);
         await().atMost(TIMEOUT).until(() -> !events().isEmpty());
         assertThat(events().getFirst().getMessage())
                 .contains("Removed taint", "r0 (far is Connecting)");
@@ -183,7 +187,7 @@ class StartupTaintIT {
                                         .endSpec()
                                         .build());
         dump("Secondary", CONNECTING);
-        start(Duration.ofSeconds(1));
+        start(SHORT);
         for (int i = 0; i < 30; i++) {
             annotate("others", String.valueOf(i));
         }
