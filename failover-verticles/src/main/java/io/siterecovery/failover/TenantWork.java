@@ -144,8 +144,8 @@ public final class TenantWork {
                                 ports, new DrbdActionLog(ports, this::defer), ownerships::read),
                         this::defer,
                         this::everythingChanged);
-        ProtectionGroups groups = new ProtectionGroups(services);
         StartGuards guards = new StartGuards(services);
+        ProtectionGroups groups = new ProtectionGroups(services, guards::covering);
         definitions = new Definitions(services, groups::compared, guards::covering);
         failovers = new Failovers(services);
         watches = new NamespaceWatches(ports, view, executor);

@@ -53,7 +53,7 @@ public final class Definitions implements Capability {
     private final NamespaceCopies namespaces;
     private final Consumer<GroupId> onFindingsChanged;
     private final ReconcileQueue<GroupId> queue;
-    private final Function<GroupId, Future<?>> guarded;
+    private final Function<GroupId, Future<Boolean>> guarded;
     private final Map<GroupId, SyncCache> caches = new HashMap<>();
     private final Map<GroupId, SyncCache> reverseCaches = new HashMap<>();
     private final Map<GroupId, SyncCache> failoverCaches = new HashMap<>();
@@ -61,12 +61,12 @@ public final class Definitions implements Capability {
 
     /**
      * @param onFindingsChanged called when the findings of a group have changed
-     * @param guarded completes once the start guard covers a group, which must precede its sync
+     * @param guarded whether the start guard covers a group, which must precede its sync
      */
     public Definitions(
             DeploymentServices services,
             Consumer<GroupId> onFindingsChanged,
-            Function<GroupId, Future<?>> guarded) {
+            Function<GroupId, Future<Boolean>> guarded) {
         this.guarded = guarded;
         this.services = services;
         this.runtime = services.runtime();
@@ -140,7 +140,9 @@ public final class Definitions implements Capability {
             // What was rejected for the lack of the namespace need not wait for its retry.
             caches.remove(group);
         }
-        await(guarded.apply(group));
+        if (!await(guarded.apply(group))) {
+            return Optional.empty();
+        }
         IncludedResources included = new IncludedResources(observed, direction.get().from());
         KeptAddresses addresses = new KeptAddresses(observed, direction.get().from());
         SyncCache memory = memory(group, direction.get(), observed);

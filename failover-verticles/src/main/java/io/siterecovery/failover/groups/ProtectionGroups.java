@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,7 @@ public final class ProtectionGroups implements Capability {
 
     private final TenantRuntime runtime;
     private final GroupViews views;
+    private final Function<GroupId, Future<Boolean>> guarded;
     private final GroupEffects effects;
     private final PowerEvents events;
     private final OwnershipStore ownerships;
@@ -70,7 +72,13 @@ public final class ProtectionGroups implements Capability {
 
     private final Map<GroupId, Prefetch> prefetched = new HashMap<>();
 
-    public ProtectionGroups(DeploymentServices services) {
+    /**
+     * @param guarded whether the start guard covers a group, which must precede its first active
+     *     site
+     */
+    public ProtectionGroups(
+            DeploymentServices services, Function<GroupId, Future<Boolean>> guarded) {
+        this.guarded = guarded;
         this.runtime = services.runtime();
         this.views = services.views();
         this.effects =
@@ -175,6 +183,13 @@ public final class ProtectionGroups implements Capability {
 
     private Optional<Instant> reconcileSite(GroupAt at) {
         GroupId group = at.group();
+        boolean isUnclaimed =
+                views.ownership(group)
+                        .filter(o -> o.ownership().owner() instanceof Owner.Unclaimed)
+                        .isPresent();
+        if (at.site().isEmpty() && isUnclaimed && !await(guarded.apply(group))) {
+            return Optional.empty();
+        }
         GroupObservation observed = observe(group);
         List<GroupEffect> wanted =
                 decisions.of(observed).actionsWithUrgentStatuses().stream()

@@ -75,11 +75,21 @@ public final class StartGuards implements Capability {
     }
 
     /**
-     * Completes once each site guards the group's VMs, or cannot do so. Until then they must not be
-     * synced, because a synced VM can fail over.
+     * Completes once each site guards the group's VMs, or cannot do so. Until then the group gets
+     * no active site and is not synced, so that it cannot fail over.
+     *
+     * @return false while a site's policies are being installed; all groups are enqueued after that
      */
-    public Future<?> covering(GroupId group) {
-        return Future.all(sites.keySet().stream().map(site -> covering(site, group)).toList());
+    public Future<Boolean> covering(GroupId group) {
+        if (sites.keySet().stream()
+                .anyMatch(
+                        site ->
+                                views.known(site)
+                                        && services.policies().installedFor(site).isEmpty())) {
+            return Future.succeededFuture(false);
+        }
+        return Future.all(sites.keySet().stream().map(site -> covering(site, group)).toList())
+                .map(true);
     }
 
     private Future<Void> covering(ClusterId site, GroupId group) {
