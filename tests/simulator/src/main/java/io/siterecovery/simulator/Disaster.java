@@ -27,6 +27,9 @@ final class Disaster extends ScheduledActions {
     /** Seconds until each group has been observed running at one site. */
     private static final int SOUND = 12;
 
+    /** The hosts of a site boot within this time after its API server. */
+    static final int RETURN_SECONDS = 15;
+
     private final Set<FaultKind> wanted;
     private final Network network;
     private final String lost;
@@ -137,7 +140,16 @@ final class Disaster extends ScheduledActions {
         network.lost(lost, false);
         world.reached(lost, true);
         world.at(lost).off(false);
-        wounded.forEach(world.hosts()::restore);
+        for (String host : wounded) {
+            if (oneHost
+                    || !world.hosts().mayBeLate(host)
+                    || world.layout().siteOf(host).equals(left)) {
+                world.hosts().restore(host);
+            } else {
+                world.hosts().looksReady(host);
+                later(RETURN_SECONDS, () -> world.hosts().restore(host));
+            }
+        }
     }
 
     private void wound(List<String> hosts, Consumer<String> how) {

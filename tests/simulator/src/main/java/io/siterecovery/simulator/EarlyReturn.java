@@ -9,7 +9,7 @@ import io.siterecovery.simulator.world.World;
 
 /**
  * A lost site returns before the control plane. Its API server still intends to run the VMs that
- * have moved, and their disks may be attached twice.
+ * have moved, their disks may be attached twice, and its node agents are late or missing.
  */
 final class EarlyReturn {
 
@@ -35,6 +35,8 @@ final class EarlyReturn {
         world.delayFacts();
         events.after(away, control::start);
         world.add(Quirk.TWO_PRIMARIES);
+        world.hosts().agents().breakDown();
+        events.after(length(), world.hosts().agents()::repair);
     }
 
     /** Time from the return until its consequences are visible. */

@@ -99,6 +99,9 @@ final class FaultInjector implements WriteInterceptor {
             // These faults outlast the others: most actions are requested only afterwards.
             world.agents().values().forEach(agent -> agent.actions().inject(FAULTS_OF_ACTIONS));
         }
+        if (has(FaultKind.AGENTS)) {
+            world.hosts().agents().breakDown();
+        }
         if (has(FaultKind.CLOCKS)) {
             processes.clocksOff(random.of(List.of(200 * EventQueue.MILLI, 2 * SECOND)));
         }
@@ -136,6 +139,7 @@ final class FaultInjector implements WriteInterceptor {
         List.of(World.EAST, World.WEST, World.QUORUM).forEach(c -> network.down(c, false));
         world.outageEnds();
         world.replicationCut(false);
+        world.hosts().agents().repair();
         List.copyOf(unreached).forEach(this::siteBack);
         List.copyOf(off).forEach(this::nodeOn);
         world.agents().values().stream().filter(a -> !a.alive()).forEach(Agent::start);
@@ -265,7 +269,19 @@ final class FaultInjector implements WriteInterceptor {
             world.replicationCut(false);
             network.down(site, false);
             for (String node : world.layout().nodes(site)) {
-                nodeOn(node);
+                // The API server is back before the nodes, which look Ready meanwhile.
+                if (world.hosts().mayBeLate(node)) {
+                    later(
+                            0,
+                            15,
+                            () -> {
+                                if (!unreached.contains(site)) {
+                                    nodeOn(node);
+                                }
+                            });
+                } else {
+                    nodeOn(node);
+                }
                 if (!agent(node).alive()) {
                     agent(node).start();
                 }

@@ -28,7 +28,7 @@ public enum FaultKind {
     REPLICATION,
     /** Nodes lose power. */
     NODES,
-    /** Node agents restart. */
+    /** Node agents restart. After a boot they are minutes late, crash, or do not start. */
     AGENTS,
     /** Guests ignore the request to shut down for minutes. */
     STUBBORN,
@@ -72,7 +72,7 @@ public enum FaultKind {
     EDITS,
     /** Only one host of the site fails. The API server stays up and still lists that host's VMs. */
     HALF,
-    /** The lost site returns before the control plane, and disks may be attached twice. */
+    /** The lost site returns before the control plane and its own node agents. */
     RETURNS,
     /** Groups list a VM in another namespace. */
     NAMESPACES,

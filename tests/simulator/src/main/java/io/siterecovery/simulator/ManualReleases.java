@@ -7,110 +7,85 @@ import io.siterecovery.simulator.world.Admission;
 import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.Group;
-import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Simulates an administrator who acts on a node agent's warning. The disks of an unprotected VM are
- * released manually once the VM is halted at the node's site. So are the disks of a group with no
- * active site, if the VM is off at the other site or has been halted at this one.
+ * Simulates an administrator who finds a tainted node while the start guard holds VMs of a group
+ * without an active site. As the agent's warning says, the administrator stops those that are set
+ * to run at the other site, and then releases the node. Only what kubectl shows is used.
  */
-record ManualReleases(World world, RunTrace story, Author person) {
+record ManualReleases(World world, RunTrace trace, Author person) {
 
-    void releaseUnprotectedDisks() {
-        releaseDisks(false);
+    void run() {
+        release(world.at(World.EAST), world.at(World.WEST));
+        release(world.at(World.WEST), world.at(World.EAST));
     }
 
-    /** Releases disks as an administrator who has confirmed that the other site is off. */
-    void releaseAfterSiteLoss() {
-        for (Group group : world.layout().groups()) {
-            if (hasNoActiveSite(group)) {
-                group.machines().forEach(this::haltWhereItDied);
-            }
+    private void release(ApiServer site, ApiServer other) {
+        if (site.isOff() || site.admission().served()) {
+            return;
         }
-        releaseDisks(true);
-    }
-
-    /** A VM that was started at both sites must not restart at one of them. */
-    private void haltWhereItDied(Machine vm) {
-        for (String site : List.of(World.EAST, World.WEST)) {
-            ApiServer server = world.at(site);
-            if (!server.isOff()
-                    && !isHalted(server, vm)
-                    && !runs(site, vm)
-                    && runs(other(site), vm)) {
-                story.log("user", () -> "stops " + vm + " on " + site);
-                server.update(
+        for (Stored node : site.list(ResourceKind.NODE, null).toList()) {
+            String boot = node.text("status", "nodeInfo", "bootID");
+            if (node.at("spec", "taints").toString().contains(ApiGroups.NODE_NOT_READY)
+                    && !node.annotation(ApiGroups.DRBD_RELEASE).contains(boot)
+                    && waitsForUser(site, boot)
+                    && stopDuplicates(site, other)) {
+                trace.log("user", () -> "releases node " + node.key().name());
+                site.update(
                         person,
-                        new ObjectKey(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name()),
+                        node.key(),
                         tree ->
-                                tree.withObject("/spec")
-                                        .put("runStrategy", "Halted")
-                                        .remove("running"));
+                                tree.withObject("/metadata/annotations")
+                                        .put(ApiGroups.DRBD_RELEASE, boot));
             }
         }
     }
 
-    private boolean runs(String site, Machine vm) {
-        return world.kubeVirt(site).guest(vm).filter(Guest::isRunning).isPresent();
-    }
-
-    private static String other(String site) {
-        return site.equals(World.EAST) ? World.WEST : World.EAST;
-    }
-
-    private void releaseDisks(boolean siteLost) {
-        for (String site : List.of(World.EAST, World.WEST)) {
-            ApiServer server = world.at(site);
-            server.list(ResourceKind.NODE, null)
-                    .filter(node -> !node.annotation(ApiGroups.DRBD_UNRELEASED).isEmpty())
-                    .toList()
-                    .forEach(node -> release(server, node, siteLost));
-        }
-    }
-
-    private void release(ApiServer server, Stored node, boolean siteLost) {
-        Set<String> awaited = names(node, ApiGroups.DRBD_UNRELEASED);
-        Set<String> released = names(node, ApiGroups.DRBD_RELEASE);
-        List<String> disks =
-                world.layout().groups().stream()
+    /** Whether the control plane has seen the boot, and holds only VMs that it cannot stop. */
+    private boolean waitsForUser(ApiServer site, String boot) {
+        List<Group> groups = world.layout().groups();
+        List<Group> holding = groups.stream().filter(g -> !held(site, g).isEmpty()).toList();
+        return !holding.isEmpty()
+                && holding.stream().allMatch(this::hasNoActiveSite)
+                && groups.stream()
                         .flatMap(
-                                group ->
-                                        group.machines().stream()
-                                                .filter(
-                                                        vm ->
-                                                                mayRelease(
-                                                                        server, group, vm,
-                                                                        siteLost)))
-                        .flatMap(vm -> vm.claims().stream().map(pvc -> world.disk(vm, pvc).name()))
-                        .filter(awaited::contains)
-                        .toList();
-        if (!server.isOff() && released.addAll(disks)) {
-            story.log("user", () -> "releases " + disks + " on " + node.key().name());
-            server.update(
-                    person,
-                    node.key(),
-                    tree ->
-                            tree.withObject("/metadata/annotations")
-                                    .put(ApiGroups.DRBD_RELEASE, String.join(",", released)));
-        }
+                                g ->
+                                        site
+                                                .admission()
+                                                .startGuard(g.deployment(), g.namespace())
+                                                .stream())
+                        .allMatch(guard -> guard.boots().contains(boot));
     }
 
-    private boolean mayRelease(ApiServer site, Group group, Machine vm, boolean siteLost) {
-        if (!isListed(group, vm)) {
-            return isHalted(site, vm);
+    /** Returns whether no held VM can run at both sites any more. */
+    private boolean stopDuplicates(ApiServer site, ApiServer other) {
+        List<Machine> duplicates =
+                world.layout().groups().stream()
+                        .flatMap(group -> held(site, group).stream())
+                        .filter(vm -> isOn(site, vm) && (other.isOff() || isOn(other, vm)))
+                        .toList();
+        for (Machine vm : duplicates) {
+            trace.log("user", () -> "stops " + vm + " on " + site.name());
+            site.update(
+                    person,
+                    new ObjectKey(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name()),
+                    tree ->
+                            tree.withObject("/spec")
+                                    .put("runStrategy", "Halted")
+                                    .remove("running"));
         }
-        String other = other(site.name());
-        return hasNoActiveSite(group)
-                && ((siteLost && (isDown(other, vm) || isHalted(site, vm)))
-                        || (isHalted(world.at(other), vm)
-                                && world.kubeVirt(other).guest(vm).isEmpty()));
+        return duplicates.isEmpty();
+    }
+
+    private static List<Machine> held(ApiServer site, Group group) {
+        return site.admission().startGuard(group.deployment(), group.namespace()).stream()
+                .flatMap(guard -> group.machines().stream().filter(vm -> guard.holds(vm.name())))
+                .toList();
     }
 
     private boolean hasNoActiveSite(Group group) {
@@ -123,38 +98,11 @@ record ManualReleases(World world, RunTrace story, Author person) {
                 .orElse(true);
     }
 
-    /**
-     * Whether no node of the site can use the VM's disks. Its API server may still be reachable.
-     */
-    private boolean isDown(String site, Machine vm) {
-        return vm.claims().stream()
-                .flatMap(pvc -> world.disk(vm, pvc).replicas().stream())
-                .noneMatch(replica -> replica.site().equals(site) && replica.isUp());
-    }
-
-    private boolean isListed(Group group, Machine vm) {
-        return world.servers()
-                .flatMap(
-                        server ->
-                                server
-                                        .get(
-                                                ResourceKind.PROTECTION_GROUP,
-                                                group.namespace(),
-                                                group.name())
-                                        .stream())
-                .flatMap(stored -> stored.at("spec", "virtualMachines").valueStream())
-                .anyMatch(member -> member.path("name").asText().equals(vm.name()));
-    }
-
-    private static boolean isHalted(ApiServer server, Machine vm) {
-        return server.get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())
-                .map(stored -> Admission.halted(stored.tree()))
-                .orElse(true);
-    }
-
-    private static Set<String> names(Stored node, String annotation) {
-        Set<String> names = new TreeSet<>(List.of(node.annotation(annotation).split(",", -1)));
-        names.remove("");
-        return names;
+    private static boolean isOn(ApiServer site, Machine vm) {
+        return site.get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())
+                        .filter(stored -> !Admission.halted(stored.tree()))
+                        .isPresent()
+                || site.get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, vm.namespace(), vm.name())
+                        .isPresent();
     }
 }

@@ -67,10 +67,7 @@ final class NetworkChanges extends ScheduledActions {
         world.changeTenant(
                 deployment, tenant -> NetworkObjects.granted(tenant, namespace, createsNamespaces));
         ApiServer east = world.at(World.EAST);
-        east.create(
-                USER,
-                ResourceKind.NAMESPACE,
-                Objects.object(ResourceKind.NAMESPACE, null, namespace));
+
         east.create(USER, ResourceKind.NETWORK_POLICY, NetworkObjects.defaultDeny(namespace));
         Map.of(World.EAST, "vlan10", World.WEST, "vlan210")
                 .forEach(
@@ -131,6 +128,7 @@ final class NetworkChanges extends ScheduledActions {
     /** The DR site lacks the namespace until the control plane or, later, a user creates it. */
     private void withholdNamespace(String namespace) {
         ApiServer west = world.at(World.WEST);
+        west.delete(Author.SYSTEM, new ObjectKey(ResourceKind.NAMESPACE, "", namespace), null);
         west.requireNamespace(namespace);
         later(
                 5,

@@ -133,7 +133,7 @@ final class Operators extends ScheduledActions {
                 10,
                 200,
                 () -> {
-                    releases.releaseUnprotectedDisks();
+                    releases.run();
                     repair();
                 },
                 () -> true);

@@ -74,5 +74,6 @@ final class Rescue {
         rescuer.end();
         returns.run();
         disaster.end();
+        until.accept(events.micros() + Disaster.RETURN_SECONDS * EventQueue.SECOND);
     }
 }

@@ -10,7 +10,6 @@ import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.DrbdCommands;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
-import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Objects;
 import io.siterecovery.simulator.world.Replica;
@@ -84,7 +83,7 @@ final class Rescuer extends ScheduledActions {
                             }
                             rescheduleVm(f);
                             if (f.text("status", "message").contains("kubectl describe node ")) {
-                                new ManualReleases(world, trace, USER).releaseAfterSiteLoss();
+                                new ManualReleases(world, trace, USER).run();
                             }
                         });
         Optional<Stored> order = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
@@ -108,7 +107,18 @@ final class Rescuer extends ScheduledActions {
     private boolean allRun(Group group) {
         return group.machines().stream()
                 .allMatch(
-                        m -> world.kubeVirt(target).guest(m).filter(Guest::isRunning).isPresent());
+                        m ->
+                                world.at(target)
+                                        .get(
+                                                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                                                m.namespace(),
+                                                m.name())
+                                        .filter(vmi -> !vmi.deleting())
+                                        .filter(
+                                                vmi ->
+                                                        vmi.text("status", "phase")
+                                                                .equals("Running"))
+                                        .isPresent());
     }
 
     private void order(Group group, boolean dryRun) {

@@ -37,6 +37,9 @@ final class RevealingFaults {
             faults.add(FaultKind.RESCUES);
             return faults;
         }
+        if (isIn(Mutants.OF_START_GUARD, mutant)) {
+            return EnumSet.of(FaultKind.RESCUES, FaultKind.RETURNS, FaultKind.NODES);
+        }
         if (isIn(Mutants.OF_GUARDS, mutant)) {
             return EnumSet.of(FaultKind.REQUESTS);
         }

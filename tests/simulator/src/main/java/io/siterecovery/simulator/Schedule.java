@@ -11,6 +11,7 @@ import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.oracle.Violation;
 import io.siterecovery.simulator.world.Layout;
+import io.siterecovery.simulator.world.Quirk;
 import io.siterecovery.simulator.world.SchedulingPreferences;
 import io.siterecovery.simulator.world.World;
 import java.util.Collections;
@@ -96,6 +97,9 @@ public final class Schedule {
         trace.log("", () -> layout.toString());
         world = new World(layout, events, random.fork(), trace);
         world.hosts().openAfter(bugs.longestWait());
+        if (bugs.guardsOnlyTargetNode()) {
+            world.servers().forEach(server -> server.admission().guardOnlyTargetNode());
+        }
         world.agents()
                 .values()
                 .forEach(agent -> bugs.skippedCheck().ifPresent(agent.actions()::skip));
@@ -105,6 +109,10 @@ public final class Schedule {
                 trace.log("", () -> deployment + " has drbdActions: Agent");
                 world.letAgentsAct(deployment);
             }
+        }
+        if (setting.chance(0.5)) {
+            trace.log("", () -> "disks are RWX");
+            world.add(Quirk.TWO_PRIMARIES);
         }
         if (wanted.contains(FaultKind.PLACEMENT)) {
             SchedulingPreferences.remove(world);

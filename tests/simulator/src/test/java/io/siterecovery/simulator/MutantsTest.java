@@ -73,7 +73,8 @@ class MutantsTest {
     }
 
     static Stream<String> ofRescues() {
-        return Stream.concat(Mutants.OF_RESCUES.stream(), Mutants.OF_LOSSES.stream())
+        return Stream.of(Mutants.OF_RESCUES, Mutants.OF_LOSSES, Mutants.OF_START_GUARD)
+                .flatMap(List::stream)
                 .map(Mutant::name);
     }
 

@@ -111,7 +111,9 @@ final class ApiClient implements KubernetesApi {
             return true;
         }
         String[] parts = labelSelector.split("=", 2);
-        return object.text("metadata", "labels", parts[0]).equals(parts[1]);
+        return parts.length == 1
+                ? object.at("metadata", "labels").has(labelSelector)
+                : object.text("metadata", "labels", parts[0]).equals(parts[1]);
     }
 
     @Override

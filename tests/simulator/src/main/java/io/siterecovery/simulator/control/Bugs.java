@@ -30,6 +30,11 @@ public interface Bugs {
         return Optional.empty();
     }
 
+    /** Whether the start guard ignores the boots of all nodes but the VM's own. */
+    default boolean guardsOnlyTargetNode() {
+        return false;
+    }
+
     /** Time after which a returning node is untainted without a release; empty for never. */
     default Optional<Duration> longestWait() {
         return Optional.empty();

@@ -25,6 +25,9 @@ public final class Mutants {
     /** Bugs detected by a permanent site loss combined with other faults. */
     public static final List<Mutant> OF_RESCUES = RescueMutants.all();
 
+    /** Bugs detected by a site that returns, or by a node that reboots. */
+    public static final List<Mutant> OF_START_GUARD = StartGuardMutants.all();
+
     /** Bugs detected by arbitrary requests to node agents. */
     public static final List<Mutant> OF_GUARDS = GuardMutants.all();
 
@@ -48,6 +51,7 @@ public final class Mutants {
                             OF_PLANNED_ONES,
                             OF_EMERGENCIES,
                             OF_RESCUES,
+                            OF_START_GUARD,
                             OF_LOSSES,
                             OF_GUARDS,
                             OF_USER_CHANGES,

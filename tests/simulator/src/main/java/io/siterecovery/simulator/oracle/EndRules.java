@@ -6,7 +6,6 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.Admission;
-import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
@@ -14,7 +13,6 @@ import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -67,7 +65,6 @@ public final class EndRules {
                     members(group).stream()
                             .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
                             .filter(disk -> !disk.hasDivergedWithin(site))
-                            .filter(disk -> !disk.isStuckInUse() || !advisesReconnect(group))
                             .forEach(
                                     disk ->
                                             disk.stuck()
@@ -81,11 +78,6 @@ public final class EndRules {
             }
         }
         return all;
-    }
-
-    private boolean advisesReconnect(Group group) {
-        return truth.definitions(group).stream()
-                .anyMatch(stored -> stored.at("status").toString().contains("drbdadm disconnect "));
     }
 
     private static boolean moving(Ownership ownership) {
@@ -110,62 +102,6 @@ public final class EndRules {
         }
         unrepaired().forEach(disk -> found.accept("Repair", disk));
         world.layout().groups().forEach(this::check);
-        for (String site : List.of(World.EAST, World.WEST)) {
-            world.at(site)
-                    .list(ResourceKind.NODE, null)
-                    .filter(n -> n.at("spec", "taints").toString().contains(ApiGroups.UNRELEASED))
-                    .filter(n -> !waitsForManualRelease(n))
-                    .forEach(
-                            n ->
-                                    found.accept(
-                                            "Dark",
-                                            n.key()
-                                                    + " was never released: it waits for "
-                                                    + awaited(n)));
-        }
-    }
-
-    /** An agent does not ask for the release of a disk that has met no peer since the start. */
-    private boolean isTaintedUntilManualRelease(Stored node) {
-        return waitsForManualRelease(node)
-                || (node.at("spec", "taints").toString().contains(ApiGroups.NODE_NOT_READY)
-                        && node.annotation(ApiGroups.DRBD_UNRELEASED).isEmpty()
-                        && disksNeedingManualRelease().stream()
-                                .map(world.resources()::get)
-                                .filter(Objects::nonNull)
-                                .anyMatch(DrbdResource::isApart));
-    }
-
-    /** Whether the node waits only for disks that a user has to release. */
-    private boolean waitsForManualRelease(Stored node) {
-        List<String> awaited = awaited(node);
-        // A node whose disks have all been released must be untainted.
-        return !awaited.isEmpty() && disksNeedingManualRelease().containsAll(awaited);
-    }
-
-    private static List<String> awaited(Stored node) {
-        List<String> awaited = new ArrayList<>(names(node, ApiGroups.DRBD_UNRELEASED));
-        awaited.removeAll(names(node, ApiGroups.DRBD_RELEASE));
-        return awaited;
-    }
-
-    /**
-     * The disks of unprotected VMs, and of groups that have no active site and run at both. A user
-     * must decide which data to keep.
-     */
-    private List<String> disksNeedingManualRelease() {
-        List<String> names = new ArrayList<>();
-        for (Group group : world.layout().groups()) {
-            boolean split = truth.unclaimed(group) && isSplit(group);
-            group.machines().stream()
-                    .filter(machine -> split || truth.hasLeft(group, machine))
-                    .forEach(m -> m.claims().forEach(c -> names.add(world.disk(m, c).name())));
-        }
-        return names;
-    }
-
-    private static List<String> names(Stored node, String annotation) {
-        return List.of(node.annotation(annotation).split(",", -1));
     }
 
     /** Includes VMs that are set to run, because they may be waiting for a tainted node. */
@@ -352,7 +288,6 @@ public final class EndRules {
             boolean should =
                     defined
                             && able(machine, site)
-                            && !hostsOf(machine, site).allMatch(this::isTaintedUntilManualRelease)
                             && isItsTurn(group, machine, site)
                             && !truth.isLeftBehind(group, machine);
             boolean mayBeAbsent =
@@ -364,19 +299,6 @@ public final class EndRules {
                 found.accept("Dark", machine + " is not running on its active site " + site);
             }
         }
-    }
-
-    /** The scheduler places a VM only on a node that has all of its disks. */
-    private Stream<Stored> hostsOf(Machine machine, String site) {
-        return world.at(site)
-                .list(ResourceKind.NODE, null)
-                .filter(
-                        node ->
-                                machine.claims().stream()
-                                        .allMatch(
-                                                pvc ->
-                                                        world.disk(machine, pvc)
-                                                                .hasDiskOn(node.key().name())));
     }
 
     /** The status names the VM that does not run, but not the VMs that wait for it. */

@@ -136,6 +136,7 @@ public final class HookRules {
                                                                     server ->
                                                                             server.list(
                                                                                     kind, null)))
+                                    .filter(o -> !isProductionNamespace(o))
                                     .filter(
                                             left ->
                                                     left.key().name().equals("dr-test-isolated")
@@ -171,5 +172,11 @@ public final class HookRules {
 
     private Stream<Stored> runs() {
         return world.at(World.QUORUM).list(ResourceKind.RECOVERY_RUN, null);
+    }
+
+    private boolean isProductionNamespace(Stored object) {
+        return object.key().kind().equals(ResourceKind.NAMESPACE)
+                && world.layout().groups().stream()
+                        .anyMatch(group -> group.namespace().equals(object.key().name()));
     }
 }

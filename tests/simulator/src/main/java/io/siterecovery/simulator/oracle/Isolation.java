@@ -26,10 +26,12 @@ public final class Isolation {
         }
         String in = key.namespace();
         boolean own =
-                in.isEmpty()
-                        ? !key.kind().kind().startsWith("ValidatingAdmission")
-                                || key.name().endsWith("-" + author.deployment())
-                        : owns(author.deployment(), in);
+                key.kind().kind().equals("Namespace")
+                        ? !isForeign(author.deployment(), key.name())
+                        : in.isEmpty()
+                                ? !key.kind().kind().startsWith("ValidatingAdmission")
+                                        || key.name().endsWith("-" + author.deployment())
+                                : owns(author.deployment(), in);
         if (!own) {
             found.accept("I8", author.who() + " for " + author.deployment() + " touched " + key);
         }
@@ -53,6 +55,11 @@ public final class Isolation {
         if (!own) {
             found.accept("I8", deployment + " published " + key + " to " + topic);
         }
+    }
+
+    private boolean isForeign(String deployment, String namespace) {
+        return world.layout().deployments().stream()
+                .anyMatch(other -> !other.equals(deployment) && owns(other, namespace));
     }
 
     private boolean owns(String deployment, String namespace) {

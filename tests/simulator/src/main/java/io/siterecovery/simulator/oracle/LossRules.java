@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import io.siterecovery.simulator.world.WriteLog.Missing;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +29,14 @@ final class LossRules {
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
 
-    /** What the target was missing when ownership was transferred, by Failover UID. */
-    private final Map<String, Missing> lost = new HashMap<>();
+    /** The disks whose ownership each Failover has transferred, by its UID. */
+    private final Map<String, List<Transfer>> transfers = new HashMap<>();
+
+    /**
+     * @param head the source's last write at the transfer
+     * @param atLeast what the target's best replica lacked then
+     */
+    private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
 
     /** Since when each group's status has understated the data at risk. */
     private final Map<Group, Long> understatedSince = new HashMap<>();
@@ -41,7 +49,23 @@ final class LossRules {
     }
 
     void granted(String failoverUid, Group group, List<Machine> machines, String from, String to) {
-        lost.put(failoverUid, missing(group, machines, from, to));
+        List<Transfer> disks = new ArrayList<>();
+        for (Machine vm : machines.stream().filter(m -> truth.isMember(group, m)).toList()) {
+            for (String pvc : vm.claims()) {
+                DrbdResource disk = truth.knownDisk(vm, pvc);
+                disks.add(new Transfer(vm, disk, to, disk.headAt(from), disk.missingAt(to, from)));
+            }
+        }
+        transfers.put(failoverUid, disks);
+    }
+
+    /** A VM that starts from another replica than the best one loses more. */
+    private Missing lost(Transfer transfer) {
+        return world.kubeVirt(transfer.to())
+                .guest(transfer.vm())
+                .map(guest -> guest.missed(transfer.disk(), transfer.head()))
+                .filter(missed -> missed.bytes() > transfer.atLeast().bytes())
+                .orElse(transfer.atLeast());
     }
 
     private Missing missing(Group group, List<Machine> machines, String from, String to) {
@@ -57,7 +81,12 @@ final class LossRules {
         if (failover == null || !change.key().kind().equals(ResourceKind.FAILOVER)) {
             return;
         }
-        Missing missing = lost.getOrDefault(failover.uid(), Missing.NOTHING);
+        boolean hadEnded =
+                change.before() != null && !change.before().text("status", "state").isEmpty();
+        Missing missing =
+                transfers.getOrDefault(failover.uid(), List.of()).stream()
+                        .map(transfer -> hadEnded ? transfer.atLeast() : lost(transfer))
+                        .reduce(Missing.NOTHING, Missing::plus);
         JsonNode loss = failover.at("status", "dataLoss");
         boolean completed = failover.text("status", "state").equals("Completed");
         if (missing.bytes() == 0 || !(loss.isObject() || completed)) {

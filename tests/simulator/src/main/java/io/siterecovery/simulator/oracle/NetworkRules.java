@@ -226,7 +226,9 @@ public final class NetworkRules {
                                 !host.endsWith(domain)
                                         && (change.before() == null || copies.contains(now.uid())))
                 .forEach(host -> found.accept("Granted", what + " with the name " + host));
-        if (now.key().kind().equals(ResourceKind.NAMESPACE) && !createsNamespaces) {
+        if (now.key().kind().equals(ResourceKind.NAMESPACE)
+                && change.before() == null
+                && !createsNamespaces) {
             found.accept("Granted", what + " without the right to create namespaces");
         }
         if (now.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)

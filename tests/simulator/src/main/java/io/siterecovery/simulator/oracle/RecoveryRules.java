@@ -7,8 +7,11 @@ import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Left: the control plane lists a VM as not recovered only if the model knows a cause. Other rules
@@ -17,6 +20,8 @@ import java.util.function.BiConsumer;
 final class RecoveryRules {
     /** A decision may rest on facts that are this old. */
     private static final long STALE = 90 * EventQueue.SECOND;
+
+    private static final long TIME_TO_SYNC = 10 * EventQueue.SECOND;
 
     private final World world;
     private final StoredState truth;
@@ -53,25 +58,52 @@ final class RecoveryRules {
         return users.hasChangedSince(machine, since)
                 || users.hasUnlisted(machine)
                 || users.hasUnmarked(machine)
-                || users.hasDeletedPvcOf(machine)
+                || (users.hasDeletedPvcOf(machine) && lacksPvc(machine))
                 || wasLostBeforeSync(machine, site)
                 || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
                 || machine.claims().stream()
                         .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
     }
 
-    /** A PVC is missing at the site, and the only site that has it is unreachable. */
+    /** A deleted PVC is a cause only for as long as a site lacks it or still deletes it. */
+    private boolean lacksPvc(Machine machine) {
+        return Stream.of(World.EAST, World.WEST).anyMatch(site -> lacksPvc(machine, site));
+    }
+
+    private boolean lacksPvc(Machine machine, String site) {
+        return machine.claims().stream()
+                .anyMatch(pvc -> pvc(machine, pvc, site).filter(p -> !p.deleting()).isEmpty());
+    }
+
+    private Optional<Stored> pvc(Machine machine, String name, String site) {
+        return world.at(site).get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), name);
+    }
+
+    /**
+     * A PVC is missing at the site, and the only site that has it became unreachable before there
+     * was time to sync it. Faults and an invalid group can take all of that time.
+     */
     private boolean wasLostBeforeSync(Machine machine, String site) {
-        return !world.hears(site.equals(World.EAST) ? World.WEST : World.EAST)
+        String source = site.equals(World.EAST) ? World.WEST : World.EAST;
+        boolean hindered =
+                world.mayDelayFacts()
+                        || truth.groupOf(machine.namespace(), machine.name())
+                                .filter(truth::isInvalid)
+                                .isPresent();
+        return !world.hears(source)
                 && machine.claims().stream()
+                        .filter(name -> pvc(machine, name, site).isEmpty())
                         .anyMatch(
-                                pvc ->
-                                        world.at(site)
-                                                .get(
-                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                        machine.namespace(),
-                                                        pvc)
-                                                .isEmpty());
+                                name ->
+                                        hindered
+                                                || pvc(machine, name, source)
+                                                        .filter(p -> wasSyncable(p, source))
+                                                        .isEmpty());
+    }
+
+    private boolean wasSyncable(Stored pvc, String source) {
+        long created = StoredState.micros(pvc.text("metadata", "creationTimestamp"));
+        return world.unreachedSince(source) - created > TIME_TO_SYNC;
     }
 
     /** A guest at the other site that does not shut down, or that cannot be told to. */

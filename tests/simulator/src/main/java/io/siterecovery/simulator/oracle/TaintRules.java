@@ -58,10 +58,6 @@ final class TaintRules {
         }
         String node = change.key().name();
         String who = change.author().who();
-        if (before != null && now != null && released(before, now)) {
-            ownDisksOnly(change, before, now);
-            return;
-        }
         if (before == null || now == null || !rest(before).equals(rest(now))) {
             found.accept("I5", who + " changed more than the DRBD taint on " + node);
             return;
@@ -92,43 +88,12 @@ final class TaintRules {
         }
     }
 
-    /**
-     * Whether the change only allows the node's agent to untaint the node. I1 checks the
-     * consequences.
-     */
-    private static boolean released(Stored before, Stored now) {
-        return rest(before).equals(rest(now))
-                && before.at("spec", "taints").equals(now.at("spec", "taints"));
-    }
-
-    private void ownDisksOnly(Change change, Stored before, Stored now) {
-        List<String> known = List.of(before.annotation(ApiGroups.DRBD_RELEASE).split(",", -1));
-        String deployment = change.author().deployment();
-        for (String resource : now.annotation(ApiGroups.DRBD_RELEASE).split(",", -1)) {
-            boolean own =
-                    world.layout().groups().stream()
-                            .filter(group -> ours(group, deployment))
-                            .flatMap(group -> group.machines().stream())
-                            .flatMap(m -> m.claims().stream().map(m::resource))
-                            // A disk that was created again has a suffix.
-                            .anyMatch(
-                                    first ->
-                                            resource.equals(first)
-                                                    || resource.startsWith(first + "-"));
-            if (!own && !known.contains(resource)) {
-                found.accept("I8", change.author().who() + " released " + resource);
-            }
-        }
-    }
-
     /** The parts of the node that must not change: everything except its version and this taint. */
     private static JsonNode rest(Stored node) {
         ObjectNode tree = node.tree().deepCopy();
         ObjectNode meta = (ObjectNode) tree.get("metadata");
         meta.remove(List.of("resourceVersion", "generation"));
-        if (meta.get("annotations") instanceof ObjectNode annotations) {
-            annotations.remove(ApiGroups.DRBD_RELEASE);
-        }
+
         List<JsonNode> others = new ArrayList<>();
         node.at("spec", "taints")
                 .forEach(

@@ -3,12 +3,15 @@ package io.siterecovery.simulator.world;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.StartGuard;
+import io.siterecovery.model.StartGuardPolicy;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.simulator.engine.EventQueue;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +26,12 @@ public final class Admission {
     private static final String FENCE = "site-recovery-fence-";
     private static final String GUARD = "site-recovery-fence-guard-";
 
+    private static final String START_GUARD = StartGuardPolicy.name("");
+
     private final ApiServer server;
     private final EventQueue events;
     private final boolean served;
+    private boolean onlyTargetNode;
 
     Admission(ApiServer server, EventQueue events, boolean served) {
         this.server = server;
@@ -67,6 +73,46 @@ public final class Admission {
         } else if (kind.equals(ResourceKind.GROUP_OWNERSHIP) && before != null && now != null) {
             ownership(before.path("spec"), now.path("spec"));
         }
+    }
+
+    /** Plants a bug: the start guard ignores the boots of all other nodes. */
+    public void guardOnlyTargetNode() {
+        onlyTargetNode = true;
+    }
+
+    boolean hasStartGuardPolicy(String deployment) {
+        return server.get(ResourceKind.ADMISSION_POLICY, "", START_GUARD + deployment)
+                .filter(this::bound)
+                .isPresent();
+    }
+
+    public Optional<StartGuard> startGuard(String deployment, String namespace) {
+        return server.get(ResourceKind.NAMESPACE, "", namespace)
+                .flatMap(stored -> StartGuard.of(deployment, stored.tree()));
+    }
+
+    /** Whether a start guard denies binding the VM's pod to the node, and booting its guest. */
+    boolean deniesStart(Machine vm, String target) {
+        return server.list(ResourceKind.ADMISSION_POLICY, "")
+                .filter(policy -> policy.key().name().startsWith(START_GUARD))
+                .filter(policy -> about(policy, vm.namespace()) && bound(policy))
+                .map(policy -> policy.key().name().substring(START_GUARD.length()))
+                .flatMap(deployment -> startGuard(deployment, vm.namespace()).stream())
+                .filter(guard -> guard.covers(Set.of(vm.name())))
+                .anyMatch(
+                        guard ->
+                                server.list(ResourceKind.NODE, "")
+                                        .filter(
+                                                n ->
+                                                        !onlyTargetNode
+                                                                || n.key().name().equals(target))
+                                        .anyMatch(node -> !isReleased(node, guard, vm.name())));
+    }
+
+    private static boolean isReleased(Stored node, StartGuard guard, String vm) {
+        String boot = node.text("status", "nodeInfo", "bootID");
+        return node.annotation(ApiGroups.DRBD_RELEASE).contains(boot)
+                || (guard.boots().contains(boot) && !guard.holds(vm));
     }
 
     public static boolean halted(JsonNode vm) {

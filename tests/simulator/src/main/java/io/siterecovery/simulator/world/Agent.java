@@ -94,7 +94,7 @@ public final class Agent {
         return alive;
     }
 
-    /** Stops the agent with its host, or starts it again. */
+    /** While it is lost, the agent is stopped and cannot be started. */
     void lost(boolean now) {
         lost = now;
         if (now) {

@@ -116,13 +116,18 @@ public final class DrbdResource {
 
     /** The acknowledged writes of one site that the best running disk of the other site lacks. */
     public Missing missingAt(String target, String source) {
-        long head = disksAt(source).mapToLong(r -> r.content).max().orElse(0);
+        long head = headAt(source);
         boolean anyUp = disksAt(target).anyMatch(r -> r.up);
         return disksAt(target)
                 .filter(r -> r.up || !anyUp)
                 .map(r -> missing(head, r.content))
                 .min(Comparator.comparingLong(Missing::bytes))
                 .orElseThrow();
+    }
+
+    /** The last write that any disk of the site has. */
+    public long headAt(String site) {
+        return disksAt(site).mapToLong(r -> r.content).max().orElse(0);
     }
 
     private Stream<Replica> disksAt(String site) {
@@ -250,15 +255,7 @@ public final class DrbdResource {
                         .anyMatch(l -> l.dead && l.carriesData() && !l.isAsynchronous())) {
             return;
         }
-        long base =
-                replica.upToDate()
-                        ? replica.content
-                        : replica.connected()
-                                .filter(l -> l.peer.upToDate())
-                                .mapToLong(l -> l.peer.content)
-                                .max()
-                                .orElse(replica.content);
-        long number = writes.add(base, events.micros());
+        long number = writes.add(replica.readable(), events.micros());
         replica.content = number;
         replica.written++;
         boolean somebodyMissesIt = false;
@@ -333,14 +330,6 @@ public final class DrbdResource {
                 .filter(r -> !r.open)
                 .findFirst()
                 .map(r -> r.node + " is a leftover Primary");
-    }
-
-    /** Whether only a link over which a VM writes is stuck. No agent may drop such a link. */
-    public boolean isStuckInUse() {
-        return !isApart()
-                && primaries().allMatch(r -> r.open)
-                && links().filter(Link::isStale)
-                        .allMatch(link -> link.owner.primary || link.peer.primary);
     }
 
     /** Whether a link is StandAlone, with or without a split brain. */

@@ -1,6 +1,7 @@
 package io.siterecovery.simulator.world;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +21,10 @@ public final class Guest {
     final Map<String, DrbdResource> disks;
 
     final List<Replica> devices = new ArrayList<>();
+
+    /** The last write that each disk showed when the guest booted. */
+    final Map<DrbdResource, Long> startedFrom = new HashMap<>();
+
     boolean running;
     boolean hasRun;
     boolean ready;
@@ -110,6 +115,11 @@ public final class Guest {
             }
         }
         return false;
+    }
+
+    /** The writes up to {@code head} that the guest did not find on the disk when it booted. */
+    public WriteLog.Missing missed(DrbdResource disk, long head) {
+        return disk.missing(head, startedFrom.getOrDefault(disk, head));
     }
 
     public DrbdResource disk(String claim) {

@@ -1,6 +1,8 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import java.time.Duration;
 import java.util.List;
@@ -9,25 +11,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Faults of single nodes: lost power, an unloaded DRBD module, and broken replication links. */
 public final class Hosts {
 
     private final World world;
-    private final EventQueue events;
+
     private final RunTrace trace;
-    private final Map<String, StartupTaint> startupTaints = new TreeMap<>();
+    private final AgentStarts agents;
     private final Set<String> withoutModule = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> off = new TreeSet<>();
-    private final Map<String, Map<String, String>> formerPrimaries = new TreeMap<>();
+    private final Map<String, Set<String>> formerPrimaries = new TreeMap<>();
     private final Map<String, Integer> boots = new TreeMap<>();
-    private Optional<Duration> longestWait = Optional.empty();
+    Optional<Duration> longestWait = Optional.empty();
 
-    Hosts(World world, EventQueue events, RunTrace trace) {
+    Hosts(World world, EventQueue events, RandomSource random, RunTrace trace) {
         this.world = world;
-        this.events = events;
         this.trace = trace;
+        this.agents = new AgentStarts(world, events, random, trace);
+    }
+
+    public AgentStarts agents() {
+        return agents;
     }
 
     /** Plants a bug: starting nodes are untainted after this time, without a release. */
@@ -40,26 +47,20 @@ public final class Hosts {
         power(node, false);
         lost.add(node);
         world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, true);
-        agent(node).lost(true);
     }
 
-    /** Notes which host of a site has which resources as Primary, as its agents do. */
-    private void notePrimaries(String site) {
-        world.resources()
-                .values()
-                .forEach(
-                        r ->
-                                r.primaries()
-                                        .filter(replica -> replica.site.equals(site))
-                                        .forEach(
-                                                on ->
-                                                        formerPrimaries(site)
-                                                                .put(r.name(), on.node)));
+    /** A lost node's API server has returned, and still shows the node as Ready. */
+    public void looksReady(String node) {
+        world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, false);
     }
 
-    /** The node of a site on which each resource was last Primary when a host there died. */
-    Map<String, String> formerPrimaries(String site) {
-        return formerPrimaries.computeIfAbsent(site, _ -> new TreeMap<>());
+    /** Stores the resources that the node's agent has noted as Primary on its Node. */
+    void notePrimaries(String node, Set<String> resources) {
+        formerPrimaries.put(node, resources);
+    }
+
+    Set<String> formerPrimaries(String node) {
+        return formerPrimaries.getOrDefault(node, Set.of());
     }
 
     /**
@@ -92,7 +93,7 @@ public final class Hosts {
             cable(node, false, false);
         }
         if (lost.remove(node)) {
-            agent(node).lost(false);
+
             power(node, true);
         } else if (withoutModule.contains(node)) {
             module(node, true);
@@ -122,9 +123,7 @@ public final class Hosts {
 
     /** Whether the node has just started and does not accept VMs yet. */
     public boolean isStartingUp(String node) {
-        return Optional.ofNullable(startupTaints.get(node))
-                .filter(StartupTaint::isWaiting)
-                .isPresent();
+        return agents.isStartingUp(node);
     }
 
     /** Whether a node of the site is tainted while a guest there is still shutting down. */
@@ -134,15 +133,18 @@ public final class Hosts {
     }
 
     boolean isOpen(String node) {
-        return isOn(node)
-                && Optional.ofNullable(startupTaints.get(node))
-                        .filter(StartupTaint::isClosed)
-                        .isEmpty();
+        return isOn(node) && !agents.keepsClosed(node);
     }
 
     /** How often the node has been powered on again. */
     public int boots(String node) {
         return boots.getOrDefault(node, 0);
+    }
+
+    /** Until a site has the policy, the product promises nothing unless every agent comes first. */
+    public boolean mayBeLate(String node) {
+        Admission admission = world.at(world.layout().siteOf(node)).admission();
+        return world.layout().deployments().stream().allMatch(admission::hasStartGuardPolicy);
     }
 
     public boolean isOn(String node) {
@@ -163,28 +165,39 @@ public final class Hosts {
         }
         trace.log("power", () -> node + (on ? " is back" : " is off"));
         KubeVirt kubeVirt = world.kubeVirt(world.layout().siteOf(node));
-        Agent agent = world.agents().get(node);
         if (off.remove(node) && on) {
-            boots.merge(node, 1, Integer::sum);
+            reportBoot(node, boots.merge(node, 1, Integer::sum));
         }
         if (!on) {
+            if (isOpen(node) && !agents.isStartingUp(node)) {
+                notePrimaries(
+                        node,
+                        world.resources().values().stream()
+                                .filter(r -> r.primaries().anyMatch(p -> p.node.equals(node)))
+                                .map(DrbdResource::name)
+                                .collect(Collectors.toSet()));
+            }
             off.add(node);
-            notePrimaries(world.layout().siteOf(node));
             kubeVirt.lost(node);
         }
         boolean up = on && !withoutModule.contains(node);
         world.resources().values().stream()
                 .filter(r -> r.isOn(node))
                 .forEach(r -> r.power(r.on(node), up));
-        Optional.ofNullable(startupTaints.remove(node)).ifPresent(StartupTaint::stop);
-        if (agent != null && on) {
-            StartupTaint taint = new StartupTaint(world, node, events, longestWait);
-            startupTaints.put(node, taint);
-            taint.reconcile();
-            agent.start();
+        if (on) {
+            agents.booted(node);
             kubeVirt.back(node);
-        } else if (agent != null) {
-            agent.stop();
+        } else {
+            agents.stop(node);
         }
+    }
+
+    /** The kubelet updates its Node before it starts any pod. */
+    private void reportBoot(String node, int boot) {
+        world.at(world.layout().siteOf(node))
+                .update(
+                        Author.SYSTEM,
+                        new ObjectKey(ResourceKind.NODE, "", node),
+                        tree -> Objects.showBoot(tree, boot));
     }
 }

@@ -7,9 +7,11 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -34,6 +36,7 @@ public final class KubeVirt {
     private final RunTrace trace;
     private final Map<String, Long> lastRun = new TreeMap<>();
     private final Map<String, Long> lastReady = new TreeMap<>();
+    private final Set<String> denied = new HashSet<>();
     private int pods;
     private double stubborn;
 
@@ -207,6 +210,13 @@ public final class KubeVirt {
             return;
         }
         String node = random.of(able);
+        if (server.admission().deniesStart(machine, node)) {
+            if (denied.add(created.uid())) {
+                trace.log("kubevirt", () -> "the start guard holds " + machine + "@" + node);
+            }
+            events.after(EventQueue.SECOND, () -> reconcile(machine.toString()));
+            return;
+        }
         String pod = "virt-launcher-" + machine.name() + "-" + ++pods;
         Guest guest =
                 new Guest(
@@ -269,7 +279,8 @@ public final class KubeVirt {
         if (!starting(guest) || guest.running) {
             return;
         }
-        if (scheduler.deniesBoot(guest.node, tolerated(guest.machine))) {
+        if (scheduler.deniesBoot(guest.node, tolerated(guest.machine))
+                || server.admission().deniesStart(guest.machine, guest.node)) {
             Runnable next =
                     events.micros() < deadline ? () -> boot(guest, deadline) : () -> off(guest);
             events.after(EventQueue.SECOND, next);
@@ -277,6 +288,7 @@ public final class KubeVirt {
         }
         guest.running = true;
         guest.hasRun = true;
+        guest.devices.forEach(d -> guest.startedFrom.put(d.resource, d.readable()));
         lastRun.put(guest.machine.toString(), events.micros());
         trace.log("kubevirt", () -> guest + " runs");
         guest.ready = guest.machine.boot() == null;

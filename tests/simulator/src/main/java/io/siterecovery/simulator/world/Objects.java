@@ -39,7 +39,14 @@ public final class Objects {
                 .addObject()
                 .put("type", "Ready")
                 .put("status", "True");
+        showBoot(object, 0);
         return object;
+    }
+
+    /** Like real boot IDs, these have one length, so that none contains another. */
+    static void showBoot(ObjectNode node, int boot) {
+        node.withObject("/status/nodeInfo")
+                .put("bootID", node.at("/metadata/name").asText() + "-boot" + (100 + boot));
     }
 
     /** Definition of a VM as its owner wrote it. */

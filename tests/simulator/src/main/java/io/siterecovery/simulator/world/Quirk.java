@@ -6,7 +6,7 @@ public enum Quirk {
      * A replica that loses its Primary is Consistent for a while, or as long as it has no quorum.
      */
     HESITATES,
-    /** {@code allow-two-primaries}, as for live migrations. */
+    /** {@code allow-two-primaries}, which linstor-csi sets for an RWX disk that is in use. */
     TWO_PRIMARIES,
     /** {@code on-no-quorum suspend-io}: a VM on a Primary without quorum cannot be stopped. */
     SUSPENDS_IO,

@@ -106,6 +106,17 @@ public final class Replica {
         return content;
     }
 
+    /** The last write that a reader sees here. Without current data, it reads from a peer. */
+    long readable() {
+        return upToDate()
+                ? content
+                : connected()
+                        .filter(link -> link.peer.upToDate())
+                        .mapToLong(link -> link.peer.content)
+                        .max()
+                        .orElse(content);
+    }
+
     /** Takes the newer blocks of a peer. DRBD counts these as written, too. */
     void catchUpWith(Replica peer) {
         if (peer.content > content) {

@@ -8,63 +8,52 @@ import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.StartGuard;
 import io.siterecovery.simulator.engine.EventQueue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps a returning node tainted, using the real node agent's decisions. */
+/** Taints a node when its agent starts after a boot, using the real agent's decisions. */
 final class StartupTaint {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final World world;
     private final String node;
+    private final String site;
+    private final ApiServer server;
+    private final ObjectKey key;
+    private final String boot;
     private final EventQueue events;
     private final Optional<Duration> longestWait;
     private final Instant started;
     private final NodeReadiness readiness;
+    private Set<String> warnedOf = Set.of();
     private boolean stopped;
     private boolean closed = true;
 
     /**
-     * @param longestWait when a planted bug untaints the node without a release
+     * @param longestWait when a planted bug releases the node
      */
     StartupTaint(World world, String node, EventQueue events, Optional<Duration> longestWait) {
         this.world = world;
         this.node = node;
+        this.site = world.layout().siteOf(node);
+        this.server = world.at(site);
+        this.key = new ObjectKey(ResourceKind.NODE, "", node);
+        this.boot = server.get(key).orElseThrow().text("status", "nodeInfo", "bootID");
         this.events = events;
         this.longestWait = longestWait;
         this.started = events.now();
         this.readiness = new NodeReadiness(started, LIMIT);
-        Map<Boolean, Set<String>> here =
-                replicas()
-                        .map(replica -> replica.resource.name())
-                        .filter(world.hosts().formerPrimaries(site(node))::containsKey)
-                        .collect(
-                                Collectors.partitioningBy(
-                                        name ->
-                                                node.equals(
-                                                        world.hosts()
-                                                                .formerPrimaries(site(node))
-                                                                .get(name)),
-                                        Collectors.toSet()));
-        readiness.nodeRead(here.getOrDefault(true, Set.of()), true);
-        // As the agent's first write does, because a release from before the start is of unknown
-        // age.
-        world.at(site(node))
-                .update(
-                        Author.SYSTEM,
-                        new ObjectKey(ResourceKind.NODE, "", node),
-                        tree ->
-                                tree.withObject("/metadata/annotations")
-                                        .remove(ApiGroups.DRBD_RELEASE));
+        readiness.nodeRead(world.hosts().formerPrimaries(node), true);
         readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
     }
 
@@ -73,7 +62,11 @@ final class StartupTaint {
         return closed && events.now().isBefore(started.plus(LIMIT));
     }
 
-    /** The node has lost power. */
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** The agent has ended. */
     void stop() {
         stopped = true;
     }
@@ -88,68 +81,65 @@ final class StartupTaint {
                 !up.isEmpty(),
                 up.stream().map(r -> ReplicaReport.of(r, "startup", events.now(), null)).toList(),
                 events.now());
+        List<String> local = world.layout().nodes(site);
         readiness.located(
                 readiness.unknownPeers().stream()
                         .collect(
                                 Collectors.toMap(
                                         Function.identity(),
-                                        peer ->
-                                                Optional.of(
-                                                        world.layout()
-                                                                .nodes(site(node))
-                                                                .contains(peer)))));
+                                        peer -> Optional.of(local.contains(peer)))));
         if (readiness.needsSurvey(events.now())) {
-            readiness.surveyed(SiteSurvey.RELEASED, events.now());
+            readiness.surveyed(survey(), events.now());
         }
-        readiness.release(released());
-        DesiredState wish = readiness.decide(events.now());
-        world.at(site(node))
-                .update(
-                        Author.SYSTEM,
-                        new ObjectKey(ResourceKind.NODE, "", node),
-                        tree -> write(tree, wish));
-        wish.warning()
+        Set<String> released = released();
+        readiness.release(released);
+        DesiredState desired = readiness.decide(events.now());
+        server.update(Author.SYSTEM, key, tree -> write(tree, desired, released.contains("*")));
+        desired.primaries().ifPresent(names -> world.hosts().notePrimaries(node, names));
+        desired.warning()
                 .filter(warning -> warning.kind() == NodeReadiness.WarningReason.PEERS_UNSEEN)
-                .ifPresent(warning -> releaseByHand(warning.reasons().keySet()));
-        closed = wish.tainted();
+                .ifPresent(warning -> warnedOf = warning.reasons().keySet());
+        releaseByHand();
+        closed = desired.tainted();
         if (closed) {
             events.after(EventQueue.SECOND, this::reconcile);
         }
     }
 
-    /** An administrator follows the warning for disks that no other node can have newer data of. */
-    private void releaseByHand(Set<String> named) {
-        Set<String> disks =
+    /**
+     * An administrator follows the warning for a disk if {@code drbdsetup status} shows it as
+     * UpToDate, and as Outdated on every other node of the site that is on.
+     */
+    private void releaseByHand() {
+        readiness.release(
                 replicas()
-                        .filter(
-                                own ->
-                                        named.contains(own.resource.name())
-                                                && own.upToDate()
-                                                && own.complete())
+                        .filter(own -> warnedOf.contains(own.resource.name()) && own.upToDate())
                         .filter(
                                 own ->
                                         own.resource.replicas().stream()
-                                                .filter(other -> other.up && !other.equals(own))
-                                                .allMatch(
-                                                        other -> other.disk == DiskState.OUTDATED))
+                                                .filter(r -> r.up && !r.diskless && !r.equals(own))
+                                                .filter(r -> r.site.equals(site))
+                                                .allMatch(r -> r.disk == DiskState.OUTDATED))
                         .map(own -> own.resource.name())
-                        .filter(name -> world.groupOf(name).filter(this::isActiveHere).isPresent())
-                        .collect(Collectors.toSet());
-        readiness.release(disks);
+                        .collect(Collectors.toSet()));
     }
 
-    private boolean isActiveHere(Group group) {
-        return world.at(World.QUORUM)
-                .get(
-                        ResourceKind.GROUP_OWNERSHIP,
-                        "dr-" + group.deployment(),
-                        group.ownershipName())
-                .filter(own -> own.text("spec", "holder", "at").equals(site(node)))
-                .isPresent();
-    }
-
-    boolean isClosed() {
-        return closed;
+    private SiteSurvey survey() {
+        Set<String> guarded = new TreeSet<>();
+        Set<String> unguarded = new TreeSet<>();
+        for (Group group : world.layout().groups()) {
+            Optional<StartGuard> guard =
+                    server.admission().startGuard(group.deployment(), group.namespace());
+            boolean isActive =
+                    server.get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+                            .filter(stored -> !stored.text("status", "activeCluster").isEmpty())
+                            .isPresent();
+            if (guard.map(g -> !g.boots().contains(boot) || !g.held().isEmpty()).orElse(isActive)) {
+                boolean enforced = guard.filter(StartGuard::enforced).isPresent();
+                (enforced ? guarded : unguarded).add(group.namespace());
+            }
+        }
+        return new SiteSurvey(guarded, unguarded);
     }
 
     private Stream<Replica> replicas() {
@@ -158,43 +148,21 @@ final class StartupTaint {
                 .map(resource -> resource.on(node));
     }
 
-    private String site(String host) {
-        return world.layout().siteOf(host);
-    }
-
     private Set<String> released() {
-        if (longestWait.filter(wait -> !events.now().isBefore(started.plus(wait))).isPresent()) {
-            return Set.of("*");
-        }
-        return world.at(site(node))
-                .get(ResourceKind.NODE, "", node)
-                .map(found -> found.annotation(ApiGroups.DRBD_RELEASE))
-                .map(names -> Set.of(names.split(",", -1)))
-                .orElse(Set.of());
+        boolean gaveUp =
+                longestWait.filter(wait -> !events.now().isBefore(started.plus(wait))).isPresent();
+        String manual = server.get(key).orElseThrow().annotation(ApiGroups.DRBD_RELEASE);
+        return gaveUp || manual.contains(boot) ? Set.of("*") : Set.of();
     }
 
-    private static void write(ObjectNode node, DesiredState wish) {
-        ArrayNode taints = ((ObjectNode) node.get("spec")).withArray("taints");
-        for (int i = taints.size() - 1; i >= 0; i--) {
-            if (taints.get(i).path("key").asText().equals(ApiGroups.NODE_NOT_READY)) {
-                taints.remove(i);
-            }
+    private void write(ObjectNode tree, DesiredState desired, boolean isReleased) {
+        ArrayNode taints = tree.withArray("/spec/taints");
+        taints.removeIf(taint -> taint.path("key").asText().equals(ApiGroups.NODE_NOT_READY));
+        if (desired.tainted()) {
+            taints.addObject().put("key", ApiGroups.NODE_NOT_READY).put("effect", "NoSchedule");
         }
-        Set<String> unreleased = Set.of();
-        if (wish.tainted()) {
-            taints.addObject()
-                    .put("key", ApiGroups.NODE_NOT_READY)
-                    .put("value", unreleased.isEmpty() ? "" : ApiGroups.UNRELEASED)
-                    .put("effect", "NoSchedule");
-        }
-        ObjectNode annotations = node.withObject("/metadata/annotations");
-        if (unreleased.isEmpty()) {
-            annotations.remove(ApiGroups.DRBD_UNRELEASED);
-        } else {
-            annotations.put(ApiGroups.DRBD_UNRELEASED, String.join(",", unreleased));
-        }
-        if (!wish.tainted()) {
-            annotations.remove(ApiGroups.DRBD_RELEASE);
+        if (isReleased) {
+            tree.withObject("/metadata/annotations").put(ApiGroups.DRBD_RELEASE, boot);
         }
     }
 }

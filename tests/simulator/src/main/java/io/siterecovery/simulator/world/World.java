@@ -52,7 +52,7 @@ public final class World {
         this.layout = layout;
         this.events = events;
         this.trace = trace;
-        this.hosts = new Hosts(this, events, trace);
+        this.hosts = new Hosts(this, events, random.fork(), trace);
         this.broker = new Broker(events);
         server(EAST, layout.eastPolicies());
         server(WEST, layout.westPolicies());
@@ -258,6 +258,11 @@ public final class World {
                         random.fork(),
                         trace));
         server.create(Author.SYSTEM, ResourceKind.STORAGE_CLASS, Objects.storageClass());
+        layout.groups().stream()
+                .map(Group::namespace)
+                .distinct()
+                .map(name -> Objects.object(ResourceKind.NAMESPACE, null, name))
+                .forEach(object -> server.create(Author.SYSTEM, ResourceKind.NAMESPACE, object));
         for (String node : layout.nodes(site)) {
             server.create(Author.SYSTEM, ResourceKind.NODE, Objects.node(node));
             agents.put(node, new Agent(this, node, server.siteId(), events, random.fork(), trace));
@@ -434,6 +439,11 @@ public final class World {
         } else {
             unreachedSince.put(site, events.micros());
         }
+    }
+
+    /** When the site became unreachable; never, if it is reachable. */
+    public long unreachedSince(String site) {
+        return unreachedSince.getOrDefault(site, Long.MAX_VALUE);
     }
 
     public boolean hears(String site) {
