@@ -78,28 +78,32 @@ public final class StartGuards implements Capability {
      * Completes once each site guards the group's VMs, or cannot do so. Until then the group gets
      * no active site and is not synced, so that it cannot fail over.
      *
-     * @return false while a site's policies are being installed; all groups are enqueued after that
+     * @return false while a site's policies are being installed or the quorum cluster is
+     *     unreachable; all groups are enqueued after that
      */
     public Future<Boolean> covering(GroupId group) {
-        if (sites.keySet().stream()
-                .anyMatch(
-                        site ->
-                                views.known(site)
-                                        && services.policies().installedFor(site).isEmpty())) {
+        List<ClusterId> uncovered =
+                sites.keySet().stream().filter(site -> !covers(site, group)).toList();
+        if (sites.keySet().stream().anyMatch(this::awaitsPolicies)
+                || (views.isQuorumUnreachable() && uncovered.stream().anyMatch(views::known))) {
             return Future.succeededFuture(false);
         }
-        return Future.all(sites.keySet().stream().map(site -> covering(site, group)).toList())
+        return Future.all(uncovered.stream().map(site -> afterNextPass(site, group)).toList())
                 .map(true);
     }
 
-    private Future<Void> covering(ClusterId site, GroupId group) {
-        GuardedNamespaces guards = at(site);
-        if (guards.isRefused(group.namespace())
-                || guards.of(group.namespace())
+    private boolean awaitsPolicies(ClusterId site) {
+        return views.known(site) && services.policies().installedFor(site).isEmpty();
+    }
+
+    private boolean covers(ClusterId site, GroupId group) {
+        return at(site).isRefused(group.namespace())
+                || at(site).of(group.namespace())
                         .filter(guard -> guard.covers(views.guardedVms(group)))
-                        .isPresent()) {
-            return Future.succeededFuture();
-        }
+                        .isPresent();
+    }
+
+    private Future<Void> afterNextPass(ClusterId site, GroupId group) {
         note(group);
         Promise<Void> pass = nextPass.computeIfAbsent(site, _ -> Promise.promise());
         queue.enqueue(site);
@@ -161,7 +165,7 @@ public final class StartGuards implements Capability {
     private Optional<Instant> updateAll(ClusterId site) {
         GuardedNamespaces guards = at(site);
         if (!isObserved(site)) {
-            // Administrators may change the guards of a site that is out of reach.
+            // Administrators may change the guards meanwhile, as pgctl force-start does.
             guards.invalidate();
             return Optional.empty();
         }
@@ -212,6 +216,7 @@ public final class StartGuards implements Capability {
     private boolean isObserved(ClusterId site) {
         return runtime.isActive()
                 && views.isQuorumListed()
+                && !views.isQuorumUnreachable()
                 && views.known(site)
                 && boots(site).isPresent();
     }

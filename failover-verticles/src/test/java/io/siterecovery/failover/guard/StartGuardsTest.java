@@ -150,6 +150,18 @@ class StartGuardsTest {
     }
 
     @Test
+    void a_guard_that_was_lifted_during_an_outage_of_the_quorum_cluster_is_restored_afterwards() {
+        reconcile();
+        view.apply(
+                FactKey.reachability(FactKey.QUORUM),
+                new ReachabilityFact(false, true, START, "", ""));
+        namespace.withObject("/metadata").remove(List.of("labels", "annotations"));
+        assertThat(reconcile()).isEmpty();
+        reach(FactKey.QUORUM, true, START);
+        assertThat(reconcile()).contains(guard("boot-1", Set.of()));
+    }
+
+    @Test
     void the_guard_goes_with_the_last_group() {
         reconcile();
         apply(ResourceKind.PROTECTION_GROUP, "shop", "web", null);

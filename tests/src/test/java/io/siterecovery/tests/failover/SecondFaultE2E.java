@@ -8,6 +8,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.model.StartGuard;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.net.URI;
@@ -156,6 +157,8 @@ class SecondFaultE2E {
         in.world.apiServer("cluster3").stop();
         in.world.powerOff("cluster1");
         in.dr.ok("delete", "validatingadmissionpolicybinding", "site-recovery-members-prod");
+        // As after a reboot of the surviving site, which nothing can release now.
+        in.dr.ok("annotate", "--overwrite", "ns", NS, StartGuard.bootsKey("prod") + "=earlier");
 
         assertThat(run("status")).contains("pgctl force-start --from cluster1");
         Kubectl.Answer first = pgctl.type("force-start --from cluster1 --accept-loss --timeout 3");
@@ -194,6 +197,14 @@ class SecondFaultE2E {
                                                 "site-recovery-fence-guard-prod",
                                                 "site-recovery-members-prod"));
         assertRunning(in.dr, "db", "app");
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(in.dr.ok("get", "ns", NS, "-o", "yaml"))
+                                        .contains(
+                                                StartGuard.vmsKey("prod")
+                                                        + ": app,archive,db,spare")
+                                        .doesNotContain("earlier"));
 
         in.world.powerOn("cluster1");
         awaitCondition(in.dr, "pg", "shop", NS, "ReadyForFailover", "True");
