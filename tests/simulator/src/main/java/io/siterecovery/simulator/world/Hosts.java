@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
@@ -143,8 +144,17 @@ public final class Hosts {
 
     /** Until a site has the policy, the product promises nothing unless every agent comes first. */
     public boolean mayBeLate(String node) {
-        Admission admission = world.at(world.layout().siteOf(node)).admission();
-        return world.layout().deployments().stream().allMatch(admission::hasStartGuardPolicy);
+        ApiServer server = world.at(world.layout().siteOf(node));
+        return server.admission().served()
+                && world.layout().groups().stream()
+                        .allMatch(group -> hadTimeToGuard(server, group));
+    }
+
+    /** The control plane must install the policy before it writes a group's first token. */
+    private static boolean hadTimeToGuard(ApiServer server, Group group) {
+        return server.admission().hasStartGuardPolicy(group.deployment())
+                || server.list(ResourceKind.VIRTUAL_MACHINE, group.namespace())
+                        .anyMatch(vm -> !vm.annotation(ApiGroups.CLAIM).isEmpty());
     }
 
     public boolean isOn(String node) {
