@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class SimulationSeedsTest {
 
-    private static final int MAX_SEEDS = 100;
+    private static final int MAX_SEEDS = 200;
     private static final Set<FaultKind> RETURNS = Set.of(FaultKind.RESCUES, FaultKind.RETURNS);
 
     @Test
     void a_returned_site_starts_no_vm_without_its_agents_and_the_control_plane() {
         holds(
-                1,
+                2,
                 RETURNS,
                 "all VMs are running on west",
                 "is killed",
@@ -34,13 +34,13 @@ class SimulationSeedsTest {
 
     @Test
     void a_returned_site_starts_no_vm_after_its_agent_has_crashed() {
-        holds(1, RETURNS, "all VMs are running on west", "east-node\\d crashes");
+        holds(3, RETURNS, "all VMs are running on west", "east-node\\d crashes");
     }
 
     @Test
     void no_vm_is_bound_to_a_node_that_is_still_off_and_looks_ready() {
         holds(
-                1,
+                11,
                 RETURNS,
                 "the lost site or host is back",
                 "east-node1 is back",
@@ -51,7 +51,7 @@ class SimulationSeedsTest {
     @Test
     void a_vm_restarts_at_its_active_site_after_a_reboot() {
         holds(
-                1,
+                54,
                 Set.of(FaultKind.NODES),
                 "@west-node1 died with its node",
                 "west-node1 is back",
@@ -61,7 +61,7 @@ class SimulationSeedsTest {
     @Test
     void vms_of_a_dead_host_are_recovered_although_their_api_server_still_shows_them() {
         holds(
-                1,
+                3,
                 Set.of(FaultKind.RESCUES, FaultKind.HALF),
                 "RESCUES, HALF",
                 "died with its node",
@@ -71,7 +71,7 @@ class SimulationSeedsTest {
     @Test
     void a_host_that_was_cut_off_does_not_keep_the_others_from_starting_a_vm() {
         holds(
-                1,
+                3,
                 Set.of(FaultKind.RESCUES, FaultKind.CABLES),
                 "is cut off from all replicas",
                 "east is down",
