@@ -324,6 +324,8 @@ class EmergencyE2E {
     private static void protect(FailoverWorld in) {
         in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM, "web-vm-2"));
         healthy(in.primary, NAMESPACE, GROUP);
+        // Healthy disks do not mean that the other site has the VMs yet.
+        NetworkSetup.condition(in.primary, NAMESPACE, GROUP, "Synced", "Copied");
     }
 
     private static String status(FailoverWorld in, String failover, String path) {
