@@ -106,7 +106,7 @@ final class RescueMutants {
                         Unproven::new),
                 new Mutant(
                         "open-after-30-s",
-                        "node agents untaint a returning site's nodes after 30 s, before the"
+                        "node agents release a returning site's nodes after 30 s, before the"
                                 + " control plane has halted its VMs",
                         () ->
                                 new Bugs() {

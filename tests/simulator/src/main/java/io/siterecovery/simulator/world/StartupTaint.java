@@ -101,7 +101,7 @@ final class StartupTaint {
                 .ifPresent(warning -> warnedOf = warning.reasons().keySet());
         releaseByHand();
         closed = desired.tainted();
-        if (closed) {
+        if (closed || (longestWait.isPresent() && released.isEmpty())) {
             events.after(EventQueue.SECOND, this::reconcile);
         }
     }
