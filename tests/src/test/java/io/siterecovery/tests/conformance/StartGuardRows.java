@@ -157,21 +157,16 @@ record StartGuardRows(Target target, String namespace) {
                         .asText();
         String binding =
                 """
-                {"apiVersion":"v1","kind":"Binding","metadata":{"name":"%s"},"target":{"name":"%s-b"}}""";
+                {"apiVersion":"v1","kind":"Binding","metadata":{"name":"%s"},"target":{"name":"%s-b"}}"""
+                        .formatted(pod, namespace);
         String scheduled =
                 """
                 {"metadata":{"labels":{"kubevirt.io/nodeName":"%1$s-b"}},
-                 "status":{"phase":"Scheduled","nodeName":"%1$s-b"}}""";
+                 "status":{"phase":"Scheduled","nodeName":"%1$s-b"}}"""
+                        .formatted(namespace);
         return List.of(
-                target.api()
-                        .post(
-                                pods() + "/" + pod + "/binding?dryRun=All",
-                                binding.formatted(pod, namespace)),
-                target.api()
-                        .patch(
-                                vmis() + "/" + vm + "?dryRun=All",
-                                "merge",
-                                scheduled.formatted(namespace)));
+                target.api().post(pods() + "/" + pod + "/binding?dryRun=All", binding),
+                target.api().patch(vmis() + "/" + vm + "?dryRun=All", "merge", scheduled));
     }
 
     private void create(String vm) throws Exception {

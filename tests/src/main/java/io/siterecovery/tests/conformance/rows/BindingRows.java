@@ -101,7 +101,8 @@ final class BindingRows {
             throws Exception {
         String binding =
                 """
-                {"apiVersion":"v1","kind":"Binding","metadata":{%s},"target":{"kind":"Node","name":"n"}}""";
-        return t.api().post(pod + "/binding" + query, binding.formatted(metadata));
+                {"apiVersion":"v1","kind":"Binding","metadata":{%s},"target":{"kind":"Node","name":"n"}}"""
+                        .formatted(metadata);
+        return t.api().post(pod + "/binding" + query, binding);
     }
 }
