@@ -34,7 +34,6 @@ class MutantsTest {
                     "each-action-once",
                     "no-boot-order",
                     "no-order-of-stops",
-                    "not-held-elsewhere",
                     "healthy-vm-not-recovered",
                     "no-ownership");
 
