@@ -13,3 +13,11 @@ parameters:
   linstor.csi.linbit.com/replicasOnDifferent: Aux/site
   # Lets a VM start on any node of either site.
   linstor.csi.linbit.com/allowRemoteVolumeAccess: "true"
+  # DRBD's defaults suit a LAN. They slow the resync or verify of a busy disk to 250 KiB/s, and drop a link after 0.5 s.
+  # Edit: the rates are in KiB/s and apply to each disk, so keep the minimum well below your link's bandwidth.
+  property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-min-rate: "20480"
+  property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-max-rate: "102400"
+  # Sectors of a resync that may be in flight: 1 MiB. The default of 50 KiB is too little for a long round trip.
+  property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-fill-target: "2048"
+  # Tenths of a second. Do not raise it: estimates of data loss assume that DRBD notices a dead link within 25 s.
+  property.linstor.csi.linbit.com/DrbdOptions/Net/ping-timeout: "30"
