@@ -586,7 +586,7 @@ spec:
                           type: string
                           format: date-time
                         until:
-                          description: The diverged data was written before this time. Unset while the VM can still write.
+                          description: "The diverged data was written before this time. Unset while the VM can still write, and if there is no split brain."
                           type: string
                           format: date-time
                         nodes:

@@ -355,6 +355,12 @@ spec:
                       items:
                         type: string
                       maxItems: 16
+                    warnings:
+                      description: "Risks that do not affect the status, such as a DRBD version with known faults."
+                      type: array
+                      items:
+                        type: string
+                      maxItems: 16
                   required:
                   - name
                   - verdict

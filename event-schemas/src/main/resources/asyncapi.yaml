@@ -1295,6 +1295,9 @@ components:
           description: "status.allocatable: memory in bytes, cpu in millicores, devices as a count"
           additionalProperties:
             type: "integer"
+        bootId:
+          type: "string"
+          description: "status.nodeInfo.bootID; empty until the kubelet reports one"
     io.siterecovery.volume-attachment.observed.v1:
       title: "io.siterecovery.volume-attachment.observed.v1"
       type: "object"
@@ -1630,6 +1633,12 @@ components:
         newer:
           type: "boolean"
           description: "True if that verify or a resync left differences, and this node has the newer blocks"
+        unexplained:
+          type: "boolean"
+          description: "True if the disks may differ for another reason than writes that the peer has missed, such as a corrupt block on either of them"
+        verifiedBytes:
+          type: "integer"
+          description: "How far from the start of the disk interrupted runs of the needed verify have come, in bytes"
     Peer:
       type: "object"
       description: "A connection to a peer node."
@@ -1813,6 +1822,9 @@ components:
             - "Enabled"
             - "Disabled"
             - "NoAccess"
+        drbdVersion:
+          type: "string"
+          description: "Version of the node's DRBD kernel module; absent if unknown"
     io.siterecovery.operation.step-taken.v1:
       title: "io.siterecovery.operation.step-taken.v1"
       type: "object"

@@ -29,7 +29,7 @@ const MEANINGS: Record<string, [string, string]> = {
 };
 
 export function conditionLabel({ type, status, reason }: Condition): string {
-  if (reason === 'StandAlone') return 'Replicas need a repair';
+  if (reason === 'StandAlone' || reason === 'ReplicasDiffer') return 'Replicas need a repair';
   const [whenTrue, whenFalse] = MEANINGS[type] ?? [words(type), `${words(type)}: no`];
   return status === 'True' ? whenTrue : status === 'False' ? whenFalse : `${whenTrue}: unknown`;
 }

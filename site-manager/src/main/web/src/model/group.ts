@@ -82,7 +82,11 @@ export const hasSplitBrain = ({ conditions }: Pick<Group, 'conditions'>) =>
   conditions.SplitBrainSuspected?.reason === 'Diverged';
 
 /** Whether replicas have stopped connecting, so that a repair is required. */
-export const needsRepair = (group: Group) => group.conditions.Reprotecting?.reason === 'StandAlone';
+export const needsRepair = (group: Group) =>
+  group.conditions.Reprotecting?.reason === 'StandAlone' || replicasDiffer(group);
+
+/** Connected replicas differ, and only a user can tell which copy is correct. */
+export const replicasDiffer = (group: Group) => group.conditions.Reprotecting?.reason === 'ReplicasDiffer';
 
 export const isRecoverable = ({ tone }: Verdict) => tone === 'success' || tone === 'info';
 

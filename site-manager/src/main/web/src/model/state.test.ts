@@ -125,6 +125,7 @@ test('a condition of an unknown type is a problem when it is false', () => {
     'unknown',
   ]);
   expect(conditionTone({ type: 'Reprotecting', status: 'False', reason: 'StandAlone' })).toBe('warning');
+  expect(conditionTone({ type: 'Reprotecting', status: 'False', reason: 'ReplicasDiffer' })).toBe('warning');
   expect(conditionTone({ type: 'SplitBrainSuspected', status: 'True' })).toBe('warning');
 });
 

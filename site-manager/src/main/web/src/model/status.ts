@@ -36,7 +36,7 @@ const FAULTS = new Set([
 
 export function conditionTone({ type, status, reason }: Condition): Tone {
   // Reprotecting is also false while replicas cannot resync without a repair.
-  if (reason === 'StandAlone') return 'warning';
+  if (reason === 'StandAlone' || reason === 'ReplicasDiffer') return 'warning';
   if (type === 'Reachable' && reason === 'Stopped') return 'neutral';
   if (status !== 'True' && status !== 'False') return 'unknown';
   return (status === 'True') === FAULTS.has(type) ? 'warning' : 'success';

@@ -29,6 +29,7 @@ import java.util.function.Function;
 final class ActionRunner {
 
     private static final int MAX_PROCESSES = 16;
+    private static final int SECTOR_BYTES = 512;
     private static final Duration FIRST_RETRY = Duration.ofMillis(50);
     private static final Duration MAX_RETRY = Duration.ofSeconds(2);
 
@@ -65,12 +66,14 @@ final class ActionRunner {
     /**
      * Runs a request.
      *
+     * @param verifyStart where a verify begins, in bytes
      * @param guard the failed checks for a state
      * @param wake ends the wait for a connection, when the peer connects or the agent stops
      * @param running notified when the first step is done and the action has to wait
      */
     Report run(
             DrbdActionRequest request,
+            long verifyStart,
             Function<Optional<DrbdResourceState>, List<Refusal>> guard,
             CompletableFuture<?> wake,
             Consumer<String> running) {
@@ -87,7 +90,7 @@ final class ActionRunner {
             return refusals.isEmpty()
                     ? new Report(
                             ActionOutcome.SUCCEEDED,
-                            act(request, state.orElseThrow(), wake, running))
+                            act(request, verifyStart, state.orElseThrow(), wake, running))
                     : new Report(ActionOutcome.REFUSED, refusals.getFirst().message());
         } catch (Failure e) {
             return new Report(ActionOutcome.FAILED, String.valueOf(e.getMessage()));
@@ -98,6 +101,7 @@ final class ActionRunner {
 
     private String act(
             DrbdActionRequest request,
+            long verifyStart,
             DrbdResourceState state,
             CompletableFuture<?> wake,
             Consumer<String> running)
@@ -130,8 +134,8 @@ final class ActionRunner {
             }
             case VERIFY -> {
                 // By default, DRBD continues where the last verify was interrupted.
-                forEachVolume(request, state, "verify", "--start=0");
-                yield "started an online verify";
+                forEachVolume(request, state, "verify", "--start=" + verifyStart / SECTOR_BYTES);
+                yield verifyStart == 0 ? "started an online verify" : "resumed an online verify";
             }
             case RESYNC -> {
                 forEachVolume(request, state, "invalidate-remote", "--reset-bitmap=no");
@@ -255,7 +259,7 @@ final class ActionRunner {
         return peer(state, request).filter(peer -> peer.connection().is(CONNECTED)).isPresent();
     }
 
-    private static Optional<Peer> peer(DrbdResourceState state, DrbdActionRequest request) {
+    static Optional<Peer> peer(DrbdResourceState state, DrbdActionRequest request) {
         return state.peers().stream()
                 .filter(peer -> request.peer() != null && peer.nodeId() == request.peer().nodeId())
                 .findFirst();

@@ -28,10 +28,14 @@ public final class DrbdAgent implements AutoCloseable {
 
     private static final Duration GUARD_SOON = Duration.ofMillis(100);
 
-    /** The topic's history is read after this time, because the first states are more urgent. */
-    private static final Duration HISTORY_AFTER = Duration.ofSeconds(1);
-
+    private static final Duration HISTORY_SOON = Duration.ofSeconds(1);
     private static final Duration HISTORY_AGAIN = Duration.ofSeconds(10);
+
+    /**
+     * A failover needs the states more than their history, if Kafka accepts them but cannot be
+     * read.
+     */
+    private static final int MAX_HISTORY_FAILURES = 2;
 
     private final AgentConfig config;
     private final AgentLoop loop;
@@ -48,6 +52,10 @@ public final class DrbdAgent implements AutoCloseable {
     private final Optional<NodeActions> actions;
     private final Optional<ActionTopic> requests;
 
+    /** States wait for the history, because they replace the only record of disks that differ. */
+    private boolean awaitsHistory = true;
+
+    private int historyFailures;
     private boolean dumpPublished;
     private boolean guardPlanned;
     private volatile boolean closed;
@@ -104,7 +112,9 @@ public final class DrbdAgent implements AutoCloseable {
                         new ActionRunner(
                                 config.drbdsetup(), config.node(), ActionRunner.Timeouts.DEFAULT),
                         resource -> supervisor.view().published(resource),
-                        this::publishResult);
+                        this::publishResult,
+                        (resource, peer, bytes) ->
+                                supervisor.view().verifyStarted(resource, peer, bytes));
         made.restarted(supervisor.incarnation());
         return made;
     }
@@ -125,7 +135,7 @@ public final class DrbdAgent implements AutoCloseable {
         supervisor.start();
         loop.execute(heartbeats::send);
         poller.start();
-        loop.later(HISTORY_AFTER, this::readHistory);
+        readHistory();
         goneNodes.start();
         requests.ifPresent(ActionTopic::start);
     }
@@ -162,7 +172,10 @@ public final class DrbdAgent implements AutoCloseable {
 
     private void remember(TopicHistory.Result result) {
         switch (result) {
-            case TopicHistory.Result.Read(var nodes) -> {
+            case TopicHistory.Result.Read(var nodes, var ownStates) -> {
+                if (awaitsHistory) {
+                    supervisor.view().inherit(ownStates);
+                }
                 TopicHistory.NodeRecords own = nodes.get(config.node());
                 Set<String> gone =
                         own == null
@@ -181,15 +194,28 @@ public final class DrbdAgent implements AutoCloseable {
                             .addKeyValue("node", config.node())
                             .addKeyValue("reason", reason)
                             .log(
-                                    "cannot read the topic, so stale records from previous runs will not be deleted");
+                                    "cannot read the topic, so stale records from previous runs will not be deleted, and a needed verify may be forgotten");
             case TopicHistory.Result.Failed(String reason) -> {
                 LOG.atDebug()
                         .addKeyValue("node", config.node())
                         .addKeyValue("reason", reason)
                         .log("failed to read the topic; retrying");
+                historyFailures = publisher.isPublishing() ? historyFailures + 1 : 0;
+                if (awaitsHistory && historyFailures < MAX_HISTORY_FAILURES) {
+                    loop.later(HISTORY_SOON, this::readHistory);
+                    return;
+                }
+                if (awaitsHistory) {
+                    LOG.atWarn()
+                            .addKeyValue("node", config.node())
+                            .addKeyValue("reason", reason)
+                            .log("cannot read the topic, so a needed verify may be forgotten");
+                }
                 loop.later(HISTORY_AGAIN, this::readHistory);
             }
         }
+        awaitsHistory = false;
+        publish();
     }
 
     private final class FromStream implements StreamSupervisor.Listener {
@@ -214,12 +240,14 @@ public final class DrbdAgent implements AutoCloseable {
             return;
         }
         NodeView.Changes changes = view.takeChanges();
-        changes.states().forEach(this::put);
-        heartbeats.changed();
-        if (!dumpPublished) {
+        if (dumpPublished) {
+            changes.states().forEach(this::put);
+        } else if (!awaitsHistory) {
+            view.states().forEach(state -> put(state.resource(), Optional.of(state)));
             dumpPublished = true;
             endDump(view);
         }
+        heartbeats.changed();
         publisher.send();
         guardSoon();
         poller.watch(changes.demoted());
@@ -239,7 +267,7 @@ public final class DrbdAgent implements AutoCloseable {
 
     private void publishResult(String resource) {
         Optional<DrbdResourceState> state = supervisor.view().published(resource);
-        if (state.isPresent()) {
+        if (dumpPublished && state.isPresent()) {
             put(resource, state);
             publisher.send();
         }

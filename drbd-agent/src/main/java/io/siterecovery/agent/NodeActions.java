@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +58,13 @@ final class NodeActions {
         Optional<Owner> confirm(DrbdActionRequest request) throws IOException, InterruptedException;
     }
 
-    private record Running(DrbdActionRequest request, CompletableFuture<@Nullable Void> wake) {}
+    /** Told where a verify began, in bytes. DRBD's stream does not say. */
+    interface VerifyStarts {
+        void started(String resource, int peer, long bytes);
+    }
+
+    private record Running(
+            DrbdActionRequest request, long verifyStart, CompletableFuture<@Nullable Void> wake) {}
 
     private static final class Resource {
         ActionHistory history = ActionHistory.EMPTY;
@@ -76,6 +81,7 @@ final class NodeActions {
     private final ActionRunner runner;
     private final Function<String, Optional<DrbdResourceState>> states;
     private final Consumer<String> resultChanged;
+    private final VerifyStarts verifyStarts;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, Resource> resources = new HashMap<>();
     private final Set<String> lookups = new HashSet<>();
@@ -92,13 +98,15 @@ final class NodeActions {
             Owners owners,
             ActionRunner runner,
             Function<String, Optional<DrbdResourceState>> states,
-            Consumer<String> resultChanged) {
+            Consumer<String> resultChanged,
+            VerifyStarts verifyStarts) {
         this.node = node;
         this.loop = loop;
         this.owners = owners;
         this.runner = runner;
         this.states = states;
         this.resultChanged = resultChanged;
+        this.verifyStarts = verifyStarts;
     }
 
     void restarted(String newIncarnation) {
@@ -197,12 +205,14 @@ final class NodeActions {
                                     + lookupFailure));
             return;
         }
-        Running running = new Running(request, new CompletableFuture<>());
+        Optional<DrbdResourceState> published = states.apply(request.resource());
+        Running running =
+                new Running(request, verifyStart(request, published), new CompletableFuture<>());
         // Only a confirmed owner may occupy the resource; other requests fail the guard.
         if (owner.isPresent()) {
             resource.running = running;
         }
-        Set<Integer> peersBehind = peersBehind(request.resource());
+        Set<Integer> peersBehind = published.map(ActionGuard::peersBehind).orElse(Set.of());
         threads.execute(
                 () -> {
                     Report report = run(running, resource, owner, history, peersBehind);
@@ -210,16 +220,16 @@ final class NodeActions {
                 });
     }
 
-    /** The kernel has forgotten this, so the state that an action reads does not show it. */
-    private Set<Integer> peersBehind(String resource) {
-        return states.apply(resource).stream()
-                .flatMap(state -> state.peers().stream())
-                .filter(
-                        peer ->
-                                peer.volumes().stream()
-                                        .anyMatch(v -> Boolean.TRUE.equals(v.newer())))
-                .map(DrbdResourceState.Peer::nodeId)
-                .collect(Collectors.toSet());
+    /** DRBD may have forgotten more blocks since the request was made. */
+    private static long verifyStart(
+            DrbdActionRequest request, Optional<DrbdResourceState> published) {
+        Long requested = request.expected().verifiedBytes();
+        return requested == null
+                ? 0
+                : published
+                        .flatMap(state -> ActionRunner.peer(state, request))
+                        .map(peer -> Math.clamp(requested, 0, peer.resumableAt()))
+                        .orElse(0L);
     }
 
     /** Runs on the action's own thread. */
@@ -233,6 +243,7 @@ final class NodeActions {
         try {
             return runner.run(
                     request,
+                    running.verifyStart(),
                     state ->
                             ActionGuard.refusals(
                                     request,
@@ -265,7 +276,14 @@ final class NodeActions {
         if (finished.equals(resource.running)) {
             resource.running = null;
         }
-        report(finished.request(), resource, report);
+        DrbdActionRequest request = finished.request();
+        if (request.action().is(DrbdAction.VERIFY)
+                && report.outcome() == ActionOutcome.SUCCEEDED
+                && request.peer() != null) {
+            verifyStarts.started(
+                    request.resource(), request.peer().nodeId(), finished.verifyStart());
+        }
+        report(request, resource, report);
     }
 
     private void report(DrbdActionRequest request, Resource resource, Report report) {

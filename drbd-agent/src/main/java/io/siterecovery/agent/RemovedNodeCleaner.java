@@ -60,7 +60,7 @@ final class RemovedNodeCleaner {
 
     /** Checks all unreachable agents. Blocks until the API server responds. */
     void check(TopicHistory.Result result) {
-        if (kubernetes == null || !(result instanceof TopicHistory.Result.Read(var nodes))) {
+        if (kubernetes == null || !(result instanceof TopicHistory.Result.Read(var nodes, _))) {
             return;
         }
         Instant silentSince = Instant.now().minus(config.goneAfter());

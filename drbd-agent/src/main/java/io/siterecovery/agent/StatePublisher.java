@@ -258,6 +258,11 @@ final class StatePublisher {
                 });
     }
 
+    /** Whether Kafka has accepted the last record. */
+    boolean isPublishing() {
+        return failingSince == null && progress.settled() != null;
+    }
+
     private boolean streamComplete() {
         return dumpEnded && dump.isEmpty();
     }

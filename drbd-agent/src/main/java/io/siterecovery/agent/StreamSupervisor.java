@@ -216,7 +216,7 @@ final class StreamSupervisor {
     private void restartLater() {
         incarnation = UUID.randomUUID().toString();
         splitter = new LineSplitter();
-        view = new NodeView(config.node(), incarnation, unparsed);
+        view = view.next(incarnation);
         listener.restarted(incarnation);
         if (!restartPlanned) {
             restartPlanned = true;

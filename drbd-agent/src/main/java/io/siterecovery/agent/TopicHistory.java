@@ -1,6 +1,9 @@
 package io.siterecovery.agent;
 
+import io.siterecovery.events.EventCodec;
+import io.siterecovery.events.EventType;
 import io.siterecovery.events.Topics;
+import io.siterecovery.events.drbd.DrbdResourceState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -9,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -21,7 +25,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /**
  * The records that agents have left in the site's topic, including those of earlier runs on this
  * node. The topic is read once, at the start. Otherwise a resource that was destroyed while no
- * agent ran would stay there forever.
+ * agent ran would stay there forever, and disks that are known to differ would be reported as
+ * equal.
  */
 final class TopicHistory {
 
@@ -35,8 +40,10 @@ final class TopicHistory {
          * The topic was read.
          *
          * @param nodes remaining records of each node
+         * @param ownStates the last state of each resource of this node
          */
-        record Read(Map<String, NodeRecords> nodes) implements Result {}
+        record Read(Map<String, NodeRecords> nodes, List<DrbdResourceState> ownStates)
+                implements Result {}
 
         /** The agent's credential may not read the topic. */
         record Refused(String reason) implements Result {}
@@ -55,6 +62,12 @@ final class TopicHistory {
     private final Map<String, Set<String>> resources = new HashMap<>();
     private final Set<String> heartbeats = new TreeSet<>();
     private final Map<String, Instant> lastRecordTimes = new HashMap<>();
+    private final Map<String, byte[]> ownStates = new HashMap<>();
+    private final String ownNode;
+
+    private TopicHistory(String ownNode) {
+        this.ownNode = ownNode;
+    }
 
     /** Reads the topic up to its end at the time of the call. Blocks. */
     static Result read(AgentConfig config) {
@@ -70,7 +83,7 @@ final class TopicHistory {
         try (KafkaConsumer<String, byte[]> consumer =
                 new KafkaConsumer<>(
                         settings, new StringDeserializer(), new ByteArrayDeserializer())) {
-            return new TopicHistory().read(consumer, Topics.siteDrbd(config.siteId()));
+            return new TopicHistory(config.node()).read(consumer, Topics.siteDrbd(config.siteId()));
         } catch (AuthorizationException e) {
             return new Result.Refused(String.valueOf(e.getMessage()));
         } catch (KafkaException e) {
@@ -101,7 +114,18 @@ final class TopicHistory {
                                         resources.getOrDefault(node, Set.of()),
                                         heartbeats.contains(node),
                                         at)));
-        return new Result.Read(nodes);
+        return new Result.Read(
+                nodes, ownStates.values().stream().flatMap(TopicHistory::decode).toList());
+    }
+
+    private static Stream<DrbdResourceState> decode(byte[] value) {
+        try {
+            return Stream.of(
+                    (DrbdResourceState) EventCodec.decode(EventType.DRBD_RESOURCE.type(), value));
+        } catch (EventCodec.Unreadable e) {
+            // The control plane has skipped this record, too.
+            return Stream.empty();
+        }
     }
 
     private void note(ConsumerRecord<String, byte[]> record) {
@@ -123,6 +147,9 @@ final class TopicHistory {
             known.remove(what);
         } else {
             known.add(what);
+        }
+        if (slash >= 0 && node.equals(ownNode)) {
+            ownStates.compute(what, (_, _) -> record.value());
         }
     }
 }

@@ -13,13 +13,18 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.agent.ActionRunner.Timeouts;
 import io.siterecovery.agent.core.ActionGuard.Owner;
 import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.DrbdActionResult;
 import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.Generation;
+import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import java.io.IOException;
@@ -35,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs requests against a script that plays drbdsetup. */
 class NodeActionsTest {
@@ -48,6 +55,8 @@ class NodeActionsTest {
     private final List<RuntimeException> bugs = new CopyOnWriteArrayList<>();
     private final List<DrbdActionResult> results = new CopyOnWriteArrayList<>();
     private final AgentLoop loop = new AgentLoop("test", bugs::add);
+    private final List<Long> verifyStarts = new CopyOnWriteArrayList<>();
+    private List<Peer> publishedPeers = List.of();
     private NodeActions actions;
 
     @BeforeEach
@@ -172,6 +181,57 @@ class NodeActionsTest {
         assertThat(commands()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({", 0", "1048576, 2048", "9999999999, 4096"})
+    void resumes_a_verify_only_on_request_and_never_beyond_its_own_progress(
+            Long requested, long sector) throws IOException {
+        PeerVolume link =
+                new PeerVolume(
+                        0,
+                        Word.of(ReplicationState.ESTABLISHED),
+                        Word.of(DiskState.UP_TO_DATE),
+                        List.of(),
+                        null,
+                        4096L,
+                        0L,
+                        0L,
+                        null,
+                        null,
+                        null,
+                        true,
+                        null,
+                        null,
+                        2L << 20);
+        publishedPeers =
+                List.of(
+                        new Peer(
+                                "far",
+                                1,
+                                Word.of(ConnectionState.CONNECTED),
+                                Word.of(Role.SECONDARY),
+                                0L,
+                                List.of(link)));
+        start(new Timeouts(LONG, LONG, LONG));
+        Path state = dir.resolve("state");
+        Files.writeString(
+                state,
+                Files.readString(state)
+                        .replace(
+                                "peer-disk:DUnknown",
+                                "replication:Established peer-disk:UpToDate"));
+
+        send(
+                request(
+                        "a",
+                        DrbdAction.VERIFY,
+                        "r0",
+                        "prod",
+                        new Expected(List.of(), false, null, null, null, requested)));
+        result("a", SUCCEEDED);
+        assertThat(commands()).containsExactly("verify r0 1 0 --start=" + sector);
+        assertThat(verifyStarts).containsExactly(sector * 512);
+    }
+
     private void start(Timeouts timeouts) {
         Optional<DrbdResourceState> published =
                 Optional.of(
@@ -187,7 +247,7 @@ class NodeActionsTest {
                                 null,
                                 null,
                                 List.of(),
-                                List.of()));
+                                publishedPeers));
         actions =
                 new NodeActions(
                         "n1",
@@ -209,7 +269,8 @@ class NodeActionsTest {
                         name ->
                                 actions.observed(name, published)
                                         .map(DrbdResourceState::lastAction)
-                                        .ifPresent(results::add));
+                                        .ifPresent(results::add),
+                        (_, _, bytes) -> verifyStarts.add(bytes));
         actions.restarted("i1");
     }
 
@@ -238,6 +299,11 @@ class NodeActionsTest {
                         false,
                         new Generation("2919219B4343DDFA", "3AD43751975F1AC6", 6268),
                         new Generation("6553B3FB6E500F76", "3AD43751975F1AC6", 0));
+        return request(id, action, resource, deployment, expected);
+    }
+
+    private static DrbdActionRequest request(
+            String id, DrbdAction action, String resource, String deployment, Expected expected) {
         return new DrbdActionRequest(
                 id,
                 Word.of(action),

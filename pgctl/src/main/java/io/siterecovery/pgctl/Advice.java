@@ -54,6 +54,7 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
                             "All groups are ready for failover.",
                             Optional.empty()));
         }
+        all.addAll(SiteAdvice.warnings(overview));
         return all;
     }
 

@@ -240,6 +240,11 @@ record Group(String cluster, JsonNode resource) {
         return is("Reprotecting");
     }
 
+    /** True if connected replicas differ, and a user must choose the copy to keep. */
+    boolean replicasDiffer() {
+        return reason("Reprotecting").equals("ReplicasDiffer");
+    }
+
     boolean hasDiverged() {
         return is(SPLIT_BRAIN) && reason(SPLIT_BRAIN).equals("Diverged");
     }

@@ -53,6 +53,11 @@ final class GroupAdvice implements Advisor {
             return Optional.of(
                     Advice.error("StandAlone", group.id() + ": " + group.message("Reprotecting")));
         }
+        if (group.replicasDiffer()) {
+            return Optional.of(
+                    Advice.error(
+                            "ReplicasDiffer", group.id() + ": " + group.message("Reprotecting")));
+        }
         if (!group.is(Group.SPLIT_BRAIN)) {
             return Optional.empty();
         }

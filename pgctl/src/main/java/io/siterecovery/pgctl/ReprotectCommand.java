@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reprotect",
         description =
-                "Reconnect StandAlone DRBD replicas, for example after a split brain. Keeps the active site's data.",
+                "Reconnect StandAlone DRBD replicas, for example after a split brain, or resync replicas that differ. Keeps the active site's data.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:The replicas are connected and DRBD is resyncing them.",
@@ -87,14 +87,15 @@ final class ReprotectCommand implements Callable<Integer> {
                     id
                             + " has no active site, so pgctl cannot tell which data to keep. For details, run: pgctl status");
         }
-        if (group.condition("Reprotecting")
-                .filter(c -> c.reason().equals("StandAlone"))
-                .isEmpty()) {
-            terminal.success("Nothing to repair: no replica of " + id + " is StandAlone");
+        if (!group.reason("Reprotecting").equals("StandAlone") && !group.replicasDiffer()) {
+            terminal.success(
+                    "Nothing to repair: no replica of "
+                            + id
+                            + " is StandAlone or waits for an approval");
             return 0;
         }
         Map<String, DivergedData> diverged = diverged(group);
-        if (!diverged.isEmpty() && !isApproved(terminal, id, active, diverged)) {
+        if (!diverged.isEmpty() && !isApproved(terminal, group, active, diverged)) {
             return Outcome.REFUSED.code();
         }
         List<String> ids =
@@ -151,13 +152,22 @@ final class ReprotectCommand implements Callable<Integer> {
     }
 
     private boolean isApproved(
-            Terminal terminal, GroupName id, String active, Map<String, DivergedData> diverged) {
+            Terminal terminal, Group group, String active, Map<String, DivergedData> diverged) {
+        GroupName id = group.groupName();
+        boolean differ = group.replicasDiffer();
         terminal.warning(
-                "Split brain in %s: these VMs have data that %s, the active site, does not have"
-                        .formatted(id, active));
-        diverged.forEach((vm, data) -> terminal.println("  " + vm + ": " + described(data)));
+                differ
+                        ? "Replicas of %s differ from the disks that the VMs use. If those are corrupt, these are the only good copies"
+                                .formatted(id)
+                        : "Split brain in %s: these VMs have data that %s, the active site, does not have"
+                                .formatted(id, active));
+        diverged.forEach(
+                (vm, data) ->
+                        terminal.println(
+                                "  " + vm + ": " + (differ ? amount(data) : described(data))));
         terminal.println(
-                "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain Diverged).");
+                "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain %s)."
+                        .formatted(differ ? "ReplicasDiffer" : "Diverged"));
         if (!discard) {
             terminal.error(
                     "pgctl: nothing was changed. To discard this data, run: pgctl reprotect %s -n %s --discard"
@@ -172,12 +182,17 @@ final class ReprotectCommand implements Callable<Integer> {
         return approved || terminal.confirm("Discard this data permanently?");
     }
 
-    static String described(DivergedData data) {
+    private static String amount(DivergedData data) {
         Long bytes = data.bytes();
-        return "%s on %s, written after %s%s"
+        return (bytes == null ? "an unknown amount" : DataLossText.bytes(bytes))
+                + " on "
+                + String.join(", ", data.nodes());
+    }
+
+    static String described(DivergedData data) {
+        return "%s, written after %s%s"
                 .formatted(
-                        bytes == null ? "an unknown amount" : DataLossText.bytes(bytes),
-                        String.join(", ", data.nodes()),
+                        amount(data),
                         data.since() == null ? "the replicas were last connected" : data.since(),
                         data.until() == null
                                 ? "; the VM is still running there"
@@ -186,7 +201,7 @@ final class ReprotectCommand implements Callable<Integer> {
 
     private int follow(Terminal terminal, FailoverLocation location, String failover) {
         Optional<FailoverStatus> end;
-        try (StatusLine line = new StatusLine(terminal, "reconnecting the replicas")) {
+        try (StatusLine line = new StatusLine(terminal, "repairing the replicas")) {
             end =
                     location.watch(failover)
                             .untilEnd(_ -> {}, line::update, Duration.ofSeconds(timeout));

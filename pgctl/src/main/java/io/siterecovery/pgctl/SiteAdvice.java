@@ -5,7 +5,10 @@ import static io.siterecovery.pgctl.StatusCommand.count;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.Failure;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -15,6 +18,29 @@ final class SiteAdvice implements Advisor {
     @Override
     public List<Advice> advise(Overview overview) {
         return overview.replies().stream().flatMap(reply -> of(overview, reply).stream()).toList();
+    }
+
+    /** They do not keep a group from being ready. Sites with the same warning share a finding. */
+    static List<Advice> warnings(Overview overview) {
+        Map<String, List<String>> sites = new LinkedHashMap<>();
+        for (ClusterReply reply : overview.replies()) {
+            overview.siteStatus(reply.site())
+                    .map(SiteStatus::warnings)
+                    .orElse(List.of())
+                    .forEach(
+                            text ->
+                                    sites.computeIfAbsent(text, _ -> new ArrayList<>())
+                                            .add(reply.site().name()));
+        }
+        return sites.entrySet().stream()
+                .map(
+                        one ->
+                                Advice.warning(
+                                        "SiteWarning",
+                                        Advice.names(one.getValue(), name -> name)
+                                                + ": "
+                                                + one.getKey()))
+                .toList();
     }
 
     private static Optional<Advice> of(Overview overview, ClusterReply reply) {

@@ -82,6 +82,7 @@ record Zone(JsonNode resource) {
                 site.path("name").asText(),
                 site.path("verdict").asText(),
                 site.hasNonNull("since") ? Instant.parse(site.path("since").asText()) : null,
-                healthChecks);
+                healthChecks,
+                site.path("warnings").valueStream().map(JsonNode::asText).toList());
     }
 }

@@ -13,6 +13,7 @@ import static io.siterecovery.pgctl.Estate.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.Estate.Draft;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -34,6 +35,31 @@ class AdviceTest {
         Draft web = group("web", "cluster1").vm("Running").ready();
         assertThat(advice(answers(PRIMARY, web), answers(DR), HEALTHY))
                 .containsExactly("OK All groups are ready for failover. | ");
+    }
+
+    @Test
+    void a_warning_about_the_sites_leaves_the_groups_ready() {
+        Zone zone = zone("prod", "cluster1", "Healthy", "cluster2", "Healthy");
+        zone.resource()
+                .at("/status/sites")
+                .forEach(site -> ((ObjectNode) site).putArray("warnings").add("DRBD is old"));
+        Draft web = group("web", "cluster1").vm("Running").ready();
+        assertThat(advice(answers(PRIMARY, web), answers(DR), quorum(zone)))
+                .containsExactly(
+                        "OK All groups are ready for failover. | ",
+                        "WARNING cluster1, cluster2: DRBD is old | ");
+    }
+
+    @Test
+    void replicas_that_differ_are_reported_without_a_command_to_run_blindly() {
+        Draft web =
+                group("web", "cluster1")
+                        .vm("Running")
+                        .with("Reprotecting", "False", "ReplicasDiffer");
+        assertThat(Advice.of(overview(answers(PRIMARY, web), answers(DR), HEALTHY)))
+                .filteredOn(one -> one.reason().equals("ReplicasDiffer"))
+                .singleElement()
+                .matches(one -> one.next().isEmpty());
     }
 
     @Test

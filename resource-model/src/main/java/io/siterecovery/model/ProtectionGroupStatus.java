@@ -214,7 +214,7 @@ public record ProtectionGroupStatus(
         }
     }
 
-    /** The writes that the repair of a split brain discards. */
+    /** The data that the repair of a split brain, or of replicas that differ, discards. */
     public record DivergedData(
             @Schema(
                             value = "Cluster that has the diverged data.",
@@ -230,7 +230,7 @@ public record ProtectionGroupStatus(
                     @Nullable Instant since,
             @Schema(
                             "The diverged data was written before this time. Unset while the "
-                                    + "VM can still write.")
+                                    + "VM can still write, and if there is no split brain.")
                     @Nullable Instant until,
             @Schema(
                             value = "Nodes that have the diverged data.",

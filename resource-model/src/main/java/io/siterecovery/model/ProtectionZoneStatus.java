@@ -133,5 +133,19 @@ public record ProtectionZoneStatus(
                     String verdict,
             @Schema("Time when the site entered this status.") @Nullable Instant since,
             @Schema(value = "Result and age of each health check.", maxItems = 16)
-                    @Nullable List<String> witnesses) {}
+                    @Nullable List<String> witnesses,
+            @Schema(
+                            value =
+                                    "Risks that do not affect the status, such as a DRBD version with known faults.",
+                            maxItems = 16)
+                    @Nullable List<String> warnings) {
+
+        public SiteStatus(
+                String name,
+                String verdict,
+                @Nullable Instant since,
+                @Nullable List<String> witnesses) {
+            this(name, verdict, since, witnesses, null);
+        }
+    }
 }

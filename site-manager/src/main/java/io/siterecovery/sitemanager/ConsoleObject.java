@@ -181,7 +181,9 @@ final class ConsoleObject {
         String status = condition.getString("status", "");
         if (FAULTS.contains(type)) {
             // Reprotecting is also false while replicas cannot resync without a repair.
-            return status.equals("True") || "StandAlone".equals(condition.getString("reason"));
+            return status.equals("True")
+                    || "StandAlone".equals(condition.getString("reason"))
+                    || "ReplicasDiffer".equals(condition.getString("reason"));
         }
         return type.equals("ReadyForEmergency") || !status.equals("True");
     }

@@ -14,7 +14,7 @@ import { Secondary, Time } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
 import { bytes, count, parseTime } from '../../lib/format';
 import { command } from '../../lib/shell';
-import type { Group } from '../../model/group';
+import { type Group, replicasDiffer } from '../../model/group';
 import { useGroupDetails } from './details';
 
 /** Reconnects replicas after a split brain. An approval covers only the diverged data that is shown. */
@@ -31,6 +31,9 @@ export default function RepairDialog({ group }: { group: Group }) {
     ) ?? [];
   const ids = [...new Set(diverged.flatMap((one) => one.ids))];
   const discards = ids.length > 0;
+  const [title, cause] = replicasDiffer(group)
+    ? [`Resync the replicas of ${group.name}`, 'Connected replicas differ, and either copy may be the corrupt one.']
+    : [`Resolve the split brain of ${group.name}`, 'Both sites wrote to the same disks while they were disconnected.'];
   const isManual = state.zone?.spec.drbdActions !== 'Agent';
   const manifest = requestManifest(
     'Failover',
@@ -47,7 +50,7 @@ export default function RepairDialog({ group }: { group: Group }) {
   );
   return (
     <ActionDialog
-      title={discards ? `Resolve the split brain of ${group.name}` : `Reconnect the replicas of ${group.name}`}
+      title={discards ? title : `Reconnect the replicas of ${group.name}`}
       submitLabel={discards ? 'Discard and resync' : 'Reconnect'}
       isDanger={discards}
       isDisabled={!details || isManual || (discards && (approved !== ids.join() || !reason.trim()))}
@@ -67,10 +70,8 @@ export default function RepairDialog({ group }: { group: Group }) {
       {query.isPending && <Loading />}
       {details && (
         <Content component="p">
-          {discards
-            ? 'Both sites wrote to the same disks while they were disconnected.'
-            : 'No diverged data is reported.'}{' '}
-          The data on {group.activeSite}, where the VMs run, is kept.
+          {discards ? cause : 'No diverged data is reported.'} The data on {group.activeSite}, where the VMs run, is
+          kept.
         </Content>
       )}
       {discards && (

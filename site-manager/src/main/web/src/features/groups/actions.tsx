@@ -3,7 +3,7 @@ import { useNavigate } from 'react-router';
 import type { Action } from '../../components/Actions';
 import { useDialog } from '../../components/dialogs';
 import { useDenial, useDeployment } from '../../feed/context';
-import { type Group, hasSplitBrain, isBusy, needsRepair } from '../../model/group';
+import { type Group, hasSplitBrain, isBusy, needsRepair, replicasDiffer } from '../../model/group';
 import { isDown, otherSite, type Site, siteNamed } from '../../model/site';
 
 const FailoverDialog = lazy(() => import('../failover/FailoverDialog'));
@@ -74,7 +74,11 @@ export function useGroupActions() {
       }),
     repair: (group: Group): Action =>
       unlessBusy(group, {
-        label: group.conditions.SplitBrainSuspected ? 'Resolve split brain' : 'Reconnect replicas',
+        label: replicasDiffer(group)
+          ? 'Resync replicas'
+          : group.conditions.SplitBrainSuspected
+            ? 'Resolve split brain'
+            : 'Reconnect replicas',
         unavailable: denial('order') ?? (needsRepair(group) ? undefined : 'No replica is waiting for a repair.'),
         run: () => open(<RepairDialog group={group} />),
       }),

@@ -49,7 +49,8 @@ public final class AgentProgress {
                         heartbeat.streamComplete() && everythingRead,
                         acknowledged != null && acknowledged < offset ? acknowledged : null,
                         heartbeat.stream(),
-                        heartbeat.actions());
+                        heartbeat.actions(),
+                        heartbeat.versions().get("drbd-kernel"));
         changed =
                 lastHeartbeat == null
                         || lastHeartbeat.complete() != routed.complete()

@@ -51,6 +51,8 @@ public final class SampleReplica {
         public long outOfSync;
         public boolean verifyNeeded;
         public boolean newer;
+        public boolean unexplained;
+        public @Nullable Long verifiedBytes;
         public boolean writesInFlight;
         public @Nullable Generation generation;
         public @Nullable Instant lastInSync;
@@ -137,7 +139,9 @@ public final class SampleReplica {
                         null,
                         link.generation,
                         link.verifyNeeded,
-                        link.newer);
+                        link.newer,
+                        link.unexplained,
+                        link.verifiedBytes);
         return new Peer(
                 name,
                 Integer.parseInt(name.substring(1)),

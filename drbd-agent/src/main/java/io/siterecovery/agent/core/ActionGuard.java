@@ -11,6 +11,7 @@ import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.events.drbd.ReplicationState;
@@ -18,9 +19,11 @@ import io.siterecovery.events.drbd.Role;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -101,6 +104,27 @@ public final class ActionGuard {
                                         .ifPresent(
                                                 action -> guard.checkState(action, state, local)));
         return List.copyOf(guard.refusals);
+    }
+
+    /**
+     * The peers whose marked blocks are writes that they have missed. A Primary only marks its
+     * writes for a peer that it takes for Outdated.
+     *
+     * @param published the kernel has forgotten this, so the state that an action reads lacks it
+     */
+    public static Set<Integer> peersBehind(DrbdResourceState published) {
+        Predicate<PeerVolume> missedWrites =
+                v ->
+                        Boolean.TRUE.equals(v.newer())
+                                || (published.role().is(Role.PRIMARY) && v.peerDisk().is(OUTDATED));
+        return published.peers().stream()
+                .filter(peer -> peer.volumes().stream().anyMatch(missedWrites))
+                .filter(
+                        peer ->
+                                peer.volumes().stream()
+                                        .noneMatch(v -> Boolean.TRUE.equals(v.unexplained())))
+                .map(Peer::nodeId)
+                .collect(Collectors.toSet());
     }
 
     private void checkRequest(Local local) {
@@ -237,7 +261,7 @@ public final class ActionGuard {
     }
 
     /** A resync that has not begun has nothing to lose. */
-    private static boolean isIdle(DrbdResourceState.PeerVolume link) {
+    private static boolean isIdle(PeerVolume link) {
         return link.replication().is(ReplicationState.ESTABLISHED)
                 || link.replication().is(ReplicationState.WFBIT_MAP_S)
                 || link.replication().is(ReplicationState.WFBIT_MAP_T);
@@ -250,7 +274,7 @@ public final class ActionGuard {
                 Check.DISK_USABLE,
                 Stream.concat(
                                 state.volumes().stream().map(Volume::disk),
-                                peer.volumes().stream().map(DrbdResourceState.PeerVolume::peerDisk))
+                                peer.volumes().stream().map(PeerVolume::peerDisk))
                         .allMatch(disk -> disk.is(UP_TO_DATE) || disk.is(CONSISTENT)),
                 "the disk on this node or on %s is neither UpToDate nor Consistent"
                         .formatted(peer.name()));
@@ -263,10 +287,20 @@ public final class ActionGuard {
                 Check.DISK_USABLE,
                 allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)),
                 "the disk is not UpToDate");
+        // Being Primary proves nothing: the corrupt block that a verify has marked can be this
+        // node's.
+        Long approved = request.expected().approvedBytes();
+        long marked =
+                peer.volumes().stream()
+                        .mapToLong(v -> Objects.requireNonNullElse(v.outOfSyncBytes(), 0L))
+                        .sum();
         require(
                 Check.HAS_NEWER_DATA,
-                state.role().is(Role.PRIMARY) || peersBehind.contains(peer.nodeId()),
-                "the node is not Primary, and %s is not known to lack its writes"
+                peersBehind.contains(peer.nodeId())
+                        || (state.role().is(Role.PRIMARY)
+                                && approved != null
+                                && marked <= approved),
+                "%s is not known to lack this node's writes, and no approval covers the blocks that differ"
                         .formatted(peer.name()));
     }
 

@@ -61,6 +61,7 @@ public final class NodeView {
     private final String node;
     private final String incarnation;
     private final UnparsedLines unparsed;
+    private final UnrepairedLinks unrepaired;
     private final ResourceTable table = new ResourceTable();
     private final KernelEvent open = new KernelEvent();
     private final Map<String, ResourceMemory> memories = new HashMap<>();
@@ -69,9 +70,46 @@ public final class NodeView {
     private Map<String, ResourceOptions> options = Map.of();
 
     public NodeView(String node, String incarnation, UnparsedLines unparsed) {
+        this(node, incarnation, unparsed, new UnrepairedLinks());
+    }
+
+    private NodeView(
+            String node, String incarnation, UnparsedLines unparsed, UnrepairedLinks unrepaired) {
         this.node = node;
         this.incarnation = incarnation;
         this.unparsed = unparsed;
+        this.unrepaired = unrepaired;
+    }
+
+    /** The empty view of the next stream. It keeps what is known about differing disks. */
+    public NodeView next(String nextIncarnation) {
+        if (complete()) {
+            unrepaired.remember(names().stream().flatMap(name -> state(name).stream()).toList());
+        }
+        return new NodeView(node, nextIncarnation, unparsed, unrepaired);
+    }
+
+    /**
+     * Takes the last states of the agent's previous run, for what they say about differing disks.
+     */
+    public void inherit(Collection<DrbdResourceState> earlier) {
+        unrepaired.remember(earlier);
+        if (complete()) {
+            settle();
+            names().forEach(name -> observe(name, null));
+        }
+    }
+
+    /** Records where a verify that the agent has just started began. */
+    public void verifyStarted(String resource, int peer, long bytes) {
+        state(resource).stream()
+                .flatMap(state -> state.volumes().stream())
+                .forEach(
+                        volume ->
+                                memory(resource)
+                                        .sync(peer)
+                                        .bitmap(volume.volume())
+                                        .verifyStartedAt(bytes));
     }
 
     /**
@@ -301,6 +339,10 @@ public final class NodeView {
             memories.remove(name);
         } else {
             memory(name).observe(resource, options.get(name), at);
+            if (complete() && unrepaired.handOver(name, resource, memory(name))) {
+                memory(name).observe(resource, options.get(name), at);
+                table.touch(name);
+            }
             if (memory(name).generations().due(name).isPresent()) {
                 generationsDue.add(name);
             }

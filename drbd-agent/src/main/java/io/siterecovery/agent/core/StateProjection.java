@@ -116,7 +116,9 @@ public final class StateProjection {
                                     said.mebibytes(Key.DBDT1),
                                     memory.generations().of(peer, number),
                                     bitmap.isVerifyNeeded() ? true : null,
-                                    bitmap.isNewer() ? true : null));
+                                    bitmap.isNewer() ? true : null,
+                                    bitmap.isUnexplained() ? true : null,
+                                    bitmap.verifiedBytes() > 0 ? bitmap.verifiedBytes() : null));
                 });
         return all;
     }

@@ -2,6 +2,7 @@ package io.siterecovery.agent.core;
 
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.ReplicationState;
 import java.time.Instant;
 import java.util.HashMap;
@@ -50,6 +51,16 @@ final class SyncWatch {
         if (Boolean.TRUE.equals(inSync) && (last == null || last.isBefore(at))) {
             last = at;
         }
+    }
+
+    /** See {@link BitmapWatch#inherit}. What this stream took for equal disks was not. */
+    boolean inherit(int volume, PeerVolume earlier, boolean stillPrimary) {
+        boolean matters = bitmap(volume).inherit(earlier, stillPrimary);
+        if (matters) {
+            inSync = false;
+            last = null;
+        }
+        return matters;
     }
 
     BitmapWatch bitmap(int volume) {

@@ -34,6 +34,7 @@ final class ActionCase {
     Instant expiresAt = NOW.plusSeconds(1);
     @Nullable PeerRef peer = new PeerRef("far", 1);
     boolean outdatedAllowed;
+    @Nullable Long approvedBytes;
     @Nullable Generation approved = LOSER;
     @Nullable Generation winner = WINNER;
 
@@ -79,7 +80,13 @@ final class ActionCase {
                 group,
                 "uid",
                 epoch,
-                new Expected(List.of(new PeerRef("far", 1)), outdatedAllowed, approved, winner),
+                new Expected(
+                        List.of(new PeerRef("far", 1)),
+                        outdatedAllowed,
+                        approved,
+                        winner,
+                        approvedBytes,
+                        null),
                 NOW.minusSeconds(1),
                 expiresAt,
                 "jane");

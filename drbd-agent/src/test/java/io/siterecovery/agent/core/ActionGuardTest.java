@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -280,11 +281,20 @@ class ActionGuardTest {
                 row(VERIFY, "Consistent", c -> c.device = "disk:Consistent"),
                 row(
                         RESYNC,
-                        "this end is Primary",
-                        c -> {
-                            c.resource = "role:Primary";
-                            c.peersBehind = Set.of();
-                        }),
+                        "a Primary without an approval",
+                        c -> differs(c, "Primary", null),
+                        Check.HAS_NEWER_DATA),
+                row(RESYNC, "a Primary with an approval", c -> differs(c, "Primary", 8192L)),
+                row(
+                        RESYNC,
+                        "more is marked than approved",
+                        c -> differs(c, "Primary", 4096L),
+                        Check.HAS_NEWER_DATA),
+                row(
+                        RESYNC,
+                        "demoted since the approval",
+                        c -> differs(c, "Secondary", 8192L),
+                        Check.HAS_NEWER_DATA),
                 row(
                         RESYNC,
                         "only another peer is behind",
@@ -374,6 +384,13 @@ class ActionGuardTest {
     private static Row row(
             DrbdAction action, String name, Consumer<ActionCase> change, Check... failing) {
         return new Row(action, name, change, List.of(failing));
+    }
+
+    private static void differs(ActionCase given, String role, @Nullable Long approvedBytes) {
+        given.resource = "role:" + role;
+        given.farVolume += " out-of-sync:8";
+        given.peersBehind = Set.of();
+        given.approvedBytes = approvedBytes;
     }
 
     private static ActionHistory earlier(String group, long epoch, Instant at) {

@@ -61,18 +61,38 @@ public record DrbdActionRequest(
      * @param outdatedAllowed whether an Outdated disk may be promoted
      * @param own this node's generation when the user approved discarding it
      * @param peer the peer's generation relative to this node
+     * @param approvedBytes how much of the peer's data a user has approved overwriting in a resync
+     * @param verifiedBytes where a verify may resume; absent if it must cover the whole disk
      */
     public record Expected(
             List<PeerRef> sourceNodes,
             boolean outdatedAllowed,
             @Nullable Generation own,
-            @Nullable Generation peer) {
+            @Nullable Generation peer,
+            @Nullable Long approvedBytes,
+            @Nullable Long verifiedBytes) {
 
         /** For the actions whose checks need only the node's own state. */
         public static final Expected NOTHING = new Expected(List.of(), false, null, null);
 
         public Expected {
             sourceNodes = List.copyOf(sourceNodes);
+        }
+
+        public Expected(
+                List<PeerRef> sourceNodes,
+                boolean outdatedAllowed,
+                @Nullable Generation own,
+                @Nullable Generation peer) {
+            this(sourceNodes, outdatedAllowed, own, peer, null, null);
+        }
+
+        public static Expected approved(long bytes) {
+            return new Expected(List.of(), false, null, null, bytes, null);
+        }
+
+        public static Expected verified(long bytes) {
+            return new Expected(List.of(), false, null, null, null, bytes > 0 ? bytes : null);
         }
     }
 }

@@ -235,6 +235,15 @@ public record DrbdResourceState(
             volumes = List.copyOf(volumes);
         }
 
+        /** Where a verify of all volumes may resume, in bytes. */
+        public long resumableAt() {
+            return volumes.stream()
+                    .map(PeerVolume::verifiedBytes)
+                    .mapToLong(bytes -> bytes == null ? 0 : bytes)
+                    .min()
+                    .orElse(0);
+        }
+
         public Peer(
                 String name,
                 int nodeId,
@@ -286,6 +295,9 @@ public record DrbdResourceState(
      *     out of sync; these count in {@code outOfSyncBytes} until an online verify has ended
      * @param newer true if that verify or a resync left differences, and this node has the newer
      *     blocks
+     * @param unexplained true if the disks may differ for another reason than writes that the peer
+     *     has missed, such as a corrupt block on either of them
+     * @param verifiedBytes how much of the disk interrupted runs of the needed verify have covered
      */
     public record PeerVolume(
             int volume,
@@ -300,7 +312,9 @@ public record DrbdResourceState(
             @Nullable Long resyncBytesPerSecond,
             @Nullable Generation generation,
             @Nullable Boolean verifyNeeded,
-            @Nullable Boolean newer) {
+            @Nullable Boolean newer,
+            @Nullable Boolean unexplained,
+            @Nullable Long verifiedBytes) {
 
         public PeerVolume {
             resyncSuspended = List.copyOf(resyncSuspended);
@@ -320,7 +334,41 @@ public record DrbdResourceState(
                     resyncBytesPerSecond,
                     other,
                     verifyNeeded,
-                    newer);
+                    newer,
+                    unexplained,
+                    verifiedBytes);
+        }
+
+        public PeerVolume(
+                int volume,
+                Word<ReplicationState> replication,
+                Word<DiskState> peerDisk,
+                List<String> resyncSuspended,
+                @Nullable Double donePercent,
+                @Nullable Long outOfSyncBytes,
+                @Nullable Long pending,
+                @Nullable Long unacked,
+                @Nullable Boolean client,
+                @Nullable Long resyncBytesPerSecond,
+                @Nullable Generation generation,
+                @Nullable Boolean verifyNeeded,
+                @Nullable Boolean newer) {
+            this(
+                    volume,
+                    replication,
+                    peerDisk,
+                    resyncSuspended,
+                    donePercent,
+                    outOfSyncBytes,
+                    pending,
+                    unacked,
+                    client,
+                    resyncBytesPerSecond,
+                    generation,
+                    verifyNeeded,
+                    newer,
+                    null,
+                    null);
         }
 
         public PeerVolume(

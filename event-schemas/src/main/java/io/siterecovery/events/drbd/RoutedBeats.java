@@ -24,6 +24,7 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
      *     appended
      * @param stream as in the original heartbeat
      * @param actions as in the original heartbeat
+     * @param drbdVersion of the node's kernel module; absent if unknown
      */
     public record RoutedBeat(
             long offset,
@@ -33,7 +34,29 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
             boolean complete,
             @Nullable Long acknowledgedOffset,
             @Nullable String stream,
-            @Nullable Word<ActionSupport> actions) {
+            @Nullable Word<ActionSupport> actions,
+            @Nullable String drbdVersion) {
+
+        public RoutedBeat(
+                long offset,
+                Instant appendedAt,
+                String incarnation,
+                long sequence,
+                boolean complete,
+                @Nullable Long acknowledgedOffset,
+                @Nullable String stream,
+                @Nullable Word<ActionSupport> actions) {
+            this(
+                    offset,
+                    appendedAt,
+                    incarnation,
+                    sequence,
+                    complete,
+                    acknowledgedOffset,
+                    stream,
+                    actions,
+                    null);
+        }
 
         public RoutedBeat(
                 long offset,

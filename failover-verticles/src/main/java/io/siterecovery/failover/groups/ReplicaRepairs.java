@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.StuckReplicas;
+import io.siterecovery.failover.core.proof.VerifySlots;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
@@ -30,6 +31,10 @@ final class ReplicaRepairs {
     /** The two ends of a link report the end of a resync at different times. */
     private static final Duration BEFORE_LINK_REPAIR = Duration.ofSeconds(3);
 
+    /** Renews the slot of a running verify, whose progress need not cause an event. */
+    private static final Duration VERIFY_CHECK_INTERVAL = Duration.ofSeconds(10);
+
+    private final VerifySlots verifies = new VerifySlots();
     private final TenantRuntime runtime;
     private final GroupViews views;
     private final DrbdRequests requests;
@@ -53,7 +58,8 @@ final class ReplicaRepairs {
 
     /** Enqueues a group only if it has work. Most changes of most groups need no repair. */
     void enqueueIfNeeded(GroupObservation observed) {
-        if (dueSince.containsKey(observed.group())
+        if (verifies.observe(observed.replication(), observed.now())
+                || dueSince.containsKey(observed.group())
                 || requests.hasAttempts(observed.group())
                 || !new DrbdRepairs(observed).due().isEmpty()
                 || new StuckReplicas(observed.replication(), observed.now())
@@ -70,6 +76,10 @@ final class ReplicaRepairs {
     private Optional<Instant> reconcile(GroupId group) {
         GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
         List<DrbdCommand> due = new DrbdRepairs(observed).due();
+        Optional<Instant> renewal =
+                verifies.observe(observed.replication(), observed.now())
+                        ? Optional.of(observed.now().plus(VERIFY_CHECK_INTERVAL))
+                        : Optional.empty();
         Optional<Instant> retry = Optional.empty();
         if (due.isEmpty()) {
             dueSince.remove(group);
@@ -82,6 +92,7 @@ final class ReplicaRepairs {
         }
         return Stream.of(
                         retry,
+                        renewal,
                         requests.collectResults(observed),
                         new StuckReplicas(observed.replication(), observed.now()).nextChange())
                 .flatMap(Optional::stream)
@@ -95,10 +106,15 @@ final class ReplicaRepairs {
         }
         Instant since = dueSince.getOrDefault(observed.group(), observed.now());
         boolean settled = since.plus(BEFORE_LINK_REPAIR).isBefore(observed.now());
+        // A failover that waits for a verify has stopped its VMs.
+        boolean urgent = observed.ownership().flatMap(o -> o.ownership().lock()).isPresent();
         requests.request(
                 observed,
                 origin(observed.ownership().orElseThrow()),
-                due.stream().filter(command -> settled || command.peer().isEmpty()).toList());
+                due.stream()
+                        .filter(command -> settled || command.peer().isEmpty())
+                        .filter(command -> urgent || verifies.admit(command, observed.now()))
+                        .toList());
         return Optional.of(observed.now().plus(RETRY_INTERVAL));
     }
 

@@ -155,7 +155,12 @@ public final class SiteLiveness {
         Set<String> missing = inState(agents, AgentBeat.NO_KERNEL_MODULE, now);
         Set<String> old = inState(agents, AgentBeat.OLD_KERNEL_MODULE, now);
         return new Modules(
-                missing, old, !agents.isEmpty() && missing.size() + old.size() == agents.size());
+                missing,
+                old,
+                !agents.isEmpty() && missing.size() + old.size() == agents.size(),
+                agents.values().stream()
+                        .flatMap(agent -> Stream.ofNullable(agent.drbdVersion()))
+                        .collect(Collectors.toSet()));
     }
 
     private static Set<String> inState(Map<String, RoutedBeat> agents, String stream, Instant now) {

@@ -10,6 +10,7 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.state;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.FactKey;
@@ -22,12 +23,15 @@ import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.SiteHealth;
+import io.siterecovery.failover.core.diagnosis.ZoneReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ProtectionZoneStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SiteLivenessTest {
@@ -111,6 +115,23 @@ class SiteLivenessTest {
         view.applyHeartbeats(
                 new RoutedBeats(TARGET.name(), "site", Map.of("n2", missing, "n3", late)));
         assertThat(diagnosed(TARGET, NOW.plusSeconds(1)).health()).isEqualTo(SiteHealth.HEALTHY);
+    }
+
+    @Test
+    void a_drbd_version_with_known_faults_is_a_warning_of_a_healthy_site() {
+        reachable(SOURCE.name(), true);
+        reachable(TARGET.name(), true);
+        RoutedBeat old = new RoutedBeat(1, NOW, "run-1", 1, true, null, "Following", null, "9.3.3");
+        view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", old)));
+        var status =
+                ZoneReport.of(
+                        new ProtectionZoneStatus(1L, null, null, null, null, null),
+                        Map.of(TARGET, Optional.of(diagnosed(TARGET, NOW))),
+                        1,
+                        NOW);
+        var site = requireNonNull(status.sites()).getFirst();
+        assertThat(site.verdict()).isEqualTo("Healthy");
+        assertThat(site.warnings()).singleElement().asString().startsWith("DRBD 9.3.3 can lose");
     }
 
     @Test

@@ -51,7 +51,9 @@ final class DrbdsetupActions {
         Syntax syntax = words.isEmpty() ? null : COMMANDS.get(words.getFirst());
         if (syntax == null
                 || words.size() != 2 + syntax.numbers()
-                || !syntax.options().containsAll(options)
+                || !options.stream()
+                        .map(option -> option.replaceFirst("^--start=\\d+$", "--start=0"))
+                        .allMatch(syntax.options()::contains)
                 || !words.stream().skip(2).allMatch(word -> word.matches("\\d{1,5}"))) {
             return DrbdCommand.usage(arguments);
         }

@@ -49,7 +49,9 @@ final class Definitions {
                 .putObject("parameters")
                 .put("linstor.csi.linbit.com/placementCount", "2")
                 .put("linstor.csi.linbit.com/replicasOnDifferent", "topology.kubernetes.io/zone")
-                .put("linstor.csi.linbit.com/storagePool", "fast");
+                .put("linstor.csi.linbit.com/storagePool", "fast")
+                .put("property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-min-rate", "20480")
+                .put("property.linstor.csi.linbit.com/DrbdOptions/Net/ping-timeout", "30");
         return storageClass;
     }
 

@@ -233,6 +233,48 @@ class DrbdAgentIT {
     }
 
     @Test
+    void a_restarted_agent_never_reports_disks_as_equal_that_still_need_a_verify()
+            throws IOException {
+        dump(DUMP);
+        agent.start();
+        awaitCompleteBeat();
+        String link =
+                "change peer-device name:r0 peer-node-id:1 conn-name:n2 volume:0 replication:";
+        say(link + "Off out-of-sync:56");
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                awaitState("r0")
+                                        .peers()
+                                        .getFirst()
+                                        .volumes()
+                                        .getFirst()
+                                        .replication()
+                                        .raw()
+                                        .equals("Off"));
+        say(link + "Established out-of-sync:56");
+        await().atMost(TIMEOUT).until(() -> needsVerify(awaitState("r0")));
+        String before = awaitState("r0").incarnation();
+        agent.close();
+
+        Files.writeString(child.resolve("live"), "");
+        agent = new DrbdAgent(config("n1", child));
+        agent.start();
+        await().atMost(TIMEOUT).until(() -> !awaitState("r0").incarnation().equals(before));
+        assertThat(topic.all().stream().flatMap(seen -> seen.state().stream()))
+                .filteredOn(
+                        state ->
+                                state.resource().equals("r0")
+                                        && !state.incarnation().equals(before))
+                .isNotEmpty()
+                .allMatch(DrbdAgentIT::needsVerify);
+    }
+
+    private static boolean needsVerify(DrbdResourceState state) {
+        return Boolean.TRUE.equals(state.peers().getFirst().volumes().getFirst().verifyNeeded());
+    }
+
+    @Test
     void resources_destroyed_while_the_agent_was_down_are_deleted_after_its_start()
             throws IOException {
         dump(DUMP);

@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.core;
 
+import io.siterecovery.events.drbd.DrbdVersions;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.siterecovery.tenants.core.Preflight.Check;
 import io.siterecovery.tenants.core.Preflight.Finding;
@@ -7,6 +8,7 @@ import io.siterecovery.tenants.core.Preflight.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Checks that a site's node agents are reporting, and that its nodes can hold replicas. */
 final class AgentCheck {
@@ -62,6 +64,10 @@ final class AgentCheck {
                         + String.join(", ", versions)
                         + modules
                         + (late == 0 ? "" : "; not reporting: " + late);
+        Optional<String> faults = DrbdVersions.warning(versions);
+        if (faults.isPresent()) {
+            return warning(shown + ". " + faults.get());
+        }
         // Agents also run on nodes that need no DRBD, such as those of the control plane.
         return late > 0 || versions.size() > 1 || !old.isEmpty()
                 ? warning(shown)

@@ -48,6 +48,21 @@ public final class LinstorChecks {
                             + String.join(", ", localOnly)
                             + " prevents VMs from starting on nodes without a replica: set allowRemoteVolumeAccess: \"true\"");
         }
+        List<LinstorClass> untuned =
+                seen.classes().stream()
+                        .filter(one -> one.replicas() > 1 && !one.unsetOptions().isEmpty())
+                        .toList();
+        if (!untuned.isEmpty()) {
+            warnings.add(
+                    "storage class "
+                            + Finding.some(untuned.stream().map(LinstorClass::name).toList())
+                            + " does not set "
+                            + untuned.stream()
+                                    .flatMap(one -> one.unsetOptions().stream())
+                                    .distinct()
+                                    .collect(Collectors.joining(" and "))
+                            + ". With DRBD's defaults, the resync of a large, busy disk takes months, and a delay of 0.5 s drops a link: unless LINSTOR sets them elsewhere, copy them from deploy/linstor/two-sites/storage-class.yaml");
+        }
         if (!seen.inPodNetwork().isEmpty()) {
             warnings.add(
                     "LINSTOR satellites use the pod network ("

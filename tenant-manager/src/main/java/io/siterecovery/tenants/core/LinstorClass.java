@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -12,21 +13,27 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The parameters of a LINSTOR storage class that decide where replicas go. The CSI driver ignores
- * their case and accepts them with and without its prefix (linstor-csi pkg/volume/parameter.go).
+ * The parameters of a LINSTOR storage class that decide where replicas go and how they resync. The
+ * CSI driver ignores their case and accepts them with and without its prefix (linstor-csi
+ * pkg/volume/parameter.go).
  *
  * @param spreadBy for each placement key, how many replicas may share one of its values
  * @param localOnly whether DRBD volumes can be attached only to nodes with a replica
  * @param usesQuorum whether LINSTOR may turn on DRBD quorum and add a tie-breaker
+ * @param unsetOptions the DRBD options that a replicated class should set for a WAN, but does not
  */
 public record LinstorClass(
         String name,
         int replicas,
         SortedMap<String, Integer> spreadBy,
         boolean localOnly,
-        boolean usesQuorum) {
+        boolean usesQuorum,
+        List<String> unsetOptions) {
 
     public static final String PROVISIONER = "linstor.csi.linbit.com";
+
+    private static final List<String> WAN_OPTIONS =
+            List.of("DrbdOptions/PeerDevice/c-min-rate", "DrbdOptions/Net/ping-timeout");
 
     private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -55,7 +62,14 @@ public record LinstorClass(
                         count.matches("\\d{1,4}") ? Integer.parseInt(count) : 1,
                         spreadBy(parameters),
                         localOnly,
-                        !"off".equals(parameters.get("drbdoptions/resource/quorum"))));
+                        !"off".equals(parameters.get("drbdoptions/resource/quorum")),
+                        WAN_OPTIONS.stream()
+                                .filter(
+                                        option ->
+                                                layers.contains("drbd")
+                                                        && !parameters.containsKey(
+                                                                option.toLowerCase(Locale.ROOT)))
+                                .toList()));
     }
 
     /** Whether the class asks LINSTOR to keep its replicas apart. */

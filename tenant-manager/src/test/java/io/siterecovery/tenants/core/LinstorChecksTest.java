@@ -11,6 +11,8 @@ import io.siterecovery.tenants.core.LinstorChecks.OnQuorum;
 import io.siterecovery.tenants.core.Preflight.Check;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Preflight.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -174,6 +176,26 @@ class LinstorChecksTest {
     void only_a_class_with_drbd_needs_remote_access(String layers, Outcome outcome) {
         primary.storageClass("allowRemoteVolumeAccess: 'false', layerList: " + layers);
         assertThat(LinstorChecks.components(primary.seen()).outcome()).isEqualTo(outcome);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"two-sites", "tie-breaker"})
+    void the_shipped_classes_set_the_options_for_a_wan(String layout) throws IOException {
+        Path file = Path.of("../deploy/linstor", layout, "storage-class.yaml");
+        assertThat(
+                        LinstorClass.of(new YAMLMapper().readTree(file.toFile()))
+                                .orElseThrow()
+                                .unsetOptions())
+                .isEmpty();
+    }
+
+    @Test
+    void a_replicated_class_with_the_defaults_of_a_lan_is_a_warning() {
+        primary.storageClass("property.linstor.csi.linbit.com/DrbdOptions/Net/ping-timeout: '30'");
+        Finding finding = LinstorChecks.components(primary.seen());
+        assertThat(finding.outcome()).isEqualTo(Outcome.WARNING);
+        assertThat(finding.message())
+                .contains("class0 does not set DrbdOptions/PeerDevice/c-min-rate. ");
     }
 
     @Test

@@ -25,7 +25,7 @@ class PreflightTest {
             Set.of("protectiongroups.siterecovery.trilio.io", "failovers.siterecovery.trilio.io");
     private static final Set<String> LINSTOR = Set.of("linstor.csi.linbit.com");
     private static final List<Agent> AGENTS =
-            List.of(new Agent("n1", NOW.minusSeconds(1), "9.2.18"));
+            List.of(new Agent("n1", NOW.minusSeconds(1), "9.2.21"));
 
     private static final Reachable SOUND =
             new Reachable(
@@ -197,7 +197,7 @@ class PreflightTest {
         assertThat(lost.message())
                 .endsWith("run the controller outside both sites")
                 .contains("(a/b)");
-        LinstorClass x = new LinstorClass("x", 2, new TreeMap<>(), true, true);
+        LinstorClass x = new LinstorClass("x", 2, new TreeMap<>(), true, true, List.of());
         Finding local = linstor(List.of(), List.of(x), List.of(), List.of());
         assertThat(local.message()).contains("allowRemoteVolumeAccess", "storage class x");
         Finding apart = linstor(List.of(), List.of(), List.of("a/satellite"), List.of("a/s2"));
@@ -249,7 +249,7 @@ class PreflightTest {
                         List.of(),
                         Set.of(),
                         Optional.of(Duration.ofMinutes(-2)),
-                        List.of(new Agent("n1", NOW.minusSeconds(60), "9.2.18")),
+                        List.of(new Agent("n1", NOW.minusSeconds(60), "9.2.21")),
                         Linstor.UNKNOWN);
         List<Finding> findings = judge(bare);
         for (Check check :
@@ -287,8 +287,15 @@ class PreflightTest {
                         new Finding(
                                 Check.AGENTS,
                                 Outcome.OK,
-                                "2 reporting; DRBD 9.2.18; no DRBD kernel module on n2"));
+                                "2 reporting; DRBD 9.2.21; no DRBD kernel module on n2"));
         assertThat(agents(AGENTS.getFirst(), old).outcome()).isEqualTo(Outcome.WARNING);
+    }
+
+    @Test
+    void a_drbd_version_with_known_faults_is_a_warning_that_says_why() {
+        Finding finding = agents(new Agent("n1", NOW, "9.3.4"));
+        assertThat(finding.outcome()).isEqualTo(Outcome.WARNING);
+        assertThat(finding.message()).contains("DRBD 9.3.4 can lose acknowledged writes", "9.3.5");
     }
 
     private static Finding agents(Agent... agents) {

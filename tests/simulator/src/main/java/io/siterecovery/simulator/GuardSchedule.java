@@ -208,7 +208,9 @@ final class GuardSchedule extends ScheduledActions {
                         .findFirst()
                         .map(GuardSchedule::generation)
                         .orElse(null);
-        return new Expected(sources, random.chance(0.2), generation(peer), peers);
+        Long approvedBytes = namesSources ? Long.MAX_VALUE : null;
+        return new Expected(
+                sources, random.chance(0.2), generation(peer), peers, approvedBytes, null);
     }
 
     private static @Nullable Generation generation(Peer peer) {

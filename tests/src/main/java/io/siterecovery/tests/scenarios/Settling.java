@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Says what keeps the groups from being replicated, writing at one site and ready for a failover.
- * Meanwhile it acts as the runbook's administrator, and approves the repair of each split brain.
+ * Meanwhile it acts as the runbook's administrator, and approves the repair of each split brain and
+ * of replicas that differ.
  */
 final class Settling {
 
@@ -24,6 +25,7 @@ final class Settling {
     private final Testbed bed;
     private final ManualResyncs resyncs;
     private final Map<Layout, Instant> standAloneSince = new HashMap<>();
+    private final Map<Layout, Instant> differSince = new HashMap<>();
     private final Instant began = Instant.now();
 
     Settling(Trial trial, ManualResyncs resyncs) {
@@ -84,6 +86,19 @@ final class Settling {
             return Optional.of(reprotecting.path("message").asText());
         }
         standAloneSince.remove(layout);
+        if (reprotecting.path("reason").asText().equals("ReplicasDiffer")) {
+            // A repair that was not needed would hide whether the agents repair missed writes
+            // unattended.
+            if (differSince
+                    .computeIfAbsent(layout, _ -> Instant.now())
+                    .plus(COMING_UP)
+                    .isBefore(Instant.now())) {
+                differSince.remove(layout);
+                approve(layout, active.get(), group.at("/status/virtualMachines/0/divergence"));
+            }
+            return Optional.of(reprotecting.path("message").asText());
+        }
+        differSince.remove(layout);
         if (!Groups.isTrue(group, "ReadyForFailover")) {
             resyncs.followAdvice(layout, active.get(), group);
             return Optional.of(
@@ -120,6 +135,9 @@ final class Settling {
                                     }
                                 });
         trial.note("approve %s %s".formatted(name, divergence));
-        trial.shown(name, divergence);
+        // Only a split brain has this time, and only its repair may discard acknowledged writes.
+        if (divergence.hasNonNull("until")) {
+            trial.shown(name, divergence);
+        }
     }
 }

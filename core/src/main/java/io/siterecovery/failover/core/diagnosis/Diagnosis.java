@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.diagnosis;
 
+import io.siterecovery.events.drbd.DrbdVersions;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param readError why the control plane cannot read all objects of the site, although its API
  *     server is reachable; empty if it can. Until then no VM is started or stopped there
  * @param outage why the site cannot be observed, if the cause is not at the site
+ * @param warnings risks that do not affect the status
  */
 public record Diagnosis(
         ClusterId site,
@@ -35,11 +37,34 @@ public record Diagnosis(
         Instant reportedFrom,
         List<String> healthChecks,
         String readError,
-        Optional<Outage> outage) {
+        Optional<Outage> outage,
+        List<String> warnings) {
     public static final Duration TO_CONFIRM = Duration.ofSeconds(3);
 
     public Diagnosis {
         healthChecks = List.copyOf(healthChecks);
+        warnings = List.copyOf(warnings);
+    }
+
+    public Diagnosis(
+            ClusterId site,
+            SiteHealth health,
+            boolean confirmed,
+            Instant since,
+            Instant reportedFrom,
+            List<String> healthChecks,
+            String readError,
+            Optional<Outage> outage) {
+        this(
+                site,
+                health,
+                confirmed,
+                since,
+                reportedFrom,
+                healthChecks,
+                readError,
+                outage,
+                List.of());
     }
 
     public Diagnosis(
@@ -89,7 +114,8 @@ public record Diagnosis(
                 reportedFrom(checks, agentsReporting).orElse(since),
                 healthChecks(checks, agentsReporting, outage),
                 checks.api().readError(),
-                outage);
+                outage,
+                DrbdVersions.warning(checks.modules().versions()).stream().toList());
     }
 
     /**

@@ -24,18 +24,27 @@ public record HealthChecks(
         Optional<Outage> outage) {
 
     public HealthChecks(ClusterId site, Api api, Optional<Instant> agents, Links links) {
-        this(site, api, agents, links, new Modules(Set.of(), Set.of(), false), Optional.empty());
+        this(
+                site,
+                api,
+                agents,
+                links,
+                new Modules(Set.of(), Set.of(), false, Set.of()),
+                Optional.empty());
     }
 
     /**
      * @param missing nodes whose agent reports that DRBD's module is not loaded
      * @param old nodes whose agent reports DRBD 8.4
      * @param noneUsable whether these are all nodes that have an agent, reporting or not
+     * @param versions of the loaded modules
      */
-    public record Modules(Set<String> missing, Set<String> old, boolean noneUsable) {
+    public record Modules(
+            Set<String> missing, Set<String> old, boolean noneUsable, Set<String> versions) {
         public Modules {
             missing = Set.copyOf(missing);
             old = Set.copyOf(old);
+            versions = Set.copyOf(versions);
         }
     }
 

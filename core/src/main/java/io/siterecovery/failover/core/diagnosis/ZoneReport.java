@@ -199,7 +199,12 @@ public final class ZoneReport {
         }
         Instant since = old.map(previous -> since(previous, now, at)).orElse(now.since());
         return Optional.of(
-                new SiteStatus(site.name(), now.health().value(), since, now.healthChecks()));
+                new SiteStatus(
+                        site.name(),
+                        now.health().value(),
+                        since,
+                        now.healthChecks(),
+                        now.warnings().isEmpty() ? null : now.warnings()));
     }
 
     /**

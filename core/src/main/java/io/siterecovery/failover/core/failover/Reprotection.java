@@ -10,12 +10,14 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.proof.Difference;
 import io.siterecovery.failover.core.proof.Divergence;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
+import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
@@ -27,10 +29,10 @@ import java.util.stream.Stream;
 
 /**
  * Decides a Failover with {@code spec.reprotect}: node agents reconnect the replicas that DRBD has
- * left disconnected, and discard the diverged data that the user has approved.
+ * left disconnected, and discard the diverged or differing data that the user has approved.
  *
  * <p>It changes neither VMs nor ownership, so it takes no lock and cannot delay an emergency
- * failover. It stays Pending until the replicas are connected.
+ * failover. It stays Pending until the replicas are connected and their resyncs have begun.
  */
 public final class Reprotection {
 
@@ -40,6 +42,7 @@ public final class Reprotection {
     private final ClusterId active;
     private final Instant now;
     private final SplitBrainRepair repair;
+    private final List<Difference> differences;
 
     private Reprotection(
             FailoverRequest request, Subject.Known known, ClusterId active, Instant now) {
@@ -49,6 +52,7 @@ public final class Reprotection {
         this.active = active;
         this.now = now;
         this.repair = new SplitBrainRepair(at.replication(), active, now);
+        this.differences = new StuckReplicas(at.replication(), now).differences(active);
     }
 
     /**
@@ -71,7 +75,17 @@ public final class Reprotection {
         }
         Reprotection step =
                 new Reprotection(request, known, observed.target().get(), observed.now());
-        return step.refusal().isEmpty() ? step.repair.next() : List.of();
+        return step.refusal().isEmpty()
+                ? Stream.concat(step.repair.next().stream(), step.approvedResyncs().stream())
+                        .toList()
+                : List.of();
+    }
+
+    private List<DrbdCommand> approvedResyncs() {
+        return differences.stream()
+                .filter(d -> request.discards().contains(d.id()))
+                .map(Difference::resync)
+                .toList();
     }
 
     private FailoverState evaluate(Pending pending, FailoverPlan plan) {
@@ -88,8 +102,14 @@ public final class Reprotection {
             return new DryRunPassed(plan, List.of());
         }
         List<ReplicaIssue> disconnected = disconnected();
-        if (disconnected.isEmpty()) {
+        List<DrbdCommand> resyncs = approvedResyncs();
+        if (disconnected.isEmpty() && resyncs.isEmpty()) {
             return new Completed(plan);
+        }
+        if (disconnected.isEmpty() && over) {
+            return new Failed(
+                    new ReprotectCause.AgentsCannotReconnect(
+                            group, DrbdCommands.whyManual(resyncs)));
         }
         return over
                 ? new Failed(
@@ -101,17 +121,22 @@ public final class Reprotection {
         if (at.ownership().filter(o -> o.owner().isAt(active)).isEmpty()) {
             return Optional.of(new ReprotectCause.NotActiveSite(group, active));
         }
-        List<Divergence> unapproved =
-                repair.diverged().stream()
+        // A request for StandAlone replicas has not been shown the differences.
+        Stream<Difference> shown =
+                repair.commands().isEmpty() && !hasBegun() ? differences.stream() : Stream.empty();
+        List<ReprotectCause.DivergedReplica> unapproved =
+                Stream.concat(
+                                repair.diverged().stream().map(this::replica),
+                                shown.map(this::replica))
                         .filter(d -> !request.discards().contains(d.id()))
                         .toList();
         if (!unapproved.isEmpty()) {
-            return Optional.of(
-                    new ReprotectCause.ApprovalNeeded(
-                            group, unapproved.stream().map(this::replica).toList()));
+            return Optional.of(new ReprotectCause.ApprovalNeeded(group, unapproved));
         }
         List<DrbdCommand> manual =
-                repair.commands().stream().filter(command -> !command.agentCanRun()).toList();
+                Stream.concat(repair.commands().stream(), approvedResyncs().stream())
+                        .filter(command -> !command.agentCanRun())
+                        .toList();
         return manual.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -123,6 +148,13 @@ public final class Reprotection {
         NodeReport loser = divergence.loser();
         return new ReprotectCause.DivergedReplica(
                 at.replication().disksOf(loser.state().resource()), loser.node(), divergence.id());
+    }
+
+    private ReprotectCause.DivergedReplica replica(Difference difference) {
+        return new ReprotectCause.DivergedReplica(
+                at.replication().disksOf(difference.resource()),
+                difference.replica().name(),
+                difference.id());
     }
 
     /**

@@ -193,8 +193,8 @@ public final class Commands {
         return "drbdadm disconnect " + resource + ":" + peer + " && " + drbdConnect(resource, peer);
     }
 
-    public static String drbdVerify(String resource, String peer) {
-        return "drbdadm verify --start=0 " + resource + ":" + peer;
+    public static String drbdVerify(String resource, String peer, long startBytes) {
+        return "drbdadm verify --start=%d %s:%s".formatted(startBytes / 512, resource, peer);
     }
 
     public static String drbdResync(String resource, String peer) {

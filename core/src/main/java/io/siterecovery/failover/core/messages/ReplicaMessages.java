@@ -151,6 +151,8 @@ public final class ReplicaMessages {
                     "data is out of sync from %s to %s (the node agent repairs this)";
             case OUT_OF_SYNC_UNTIL_VERIFIED ->
                     "data may be out of sync from %s to %s until an online verify has ended";
+            case OUT_OF_SYNC_UNTIL_APPROVED ->
+                    "data differs between %s and %s (to choose a copy, see the Reprotecting condition)";
             case DATA_IN_FLIGHT -> "data is in flight from %s to %s";
             case WRITES_NOT_ACKNOWLEDGED -> "writes from %s to %s are not acknowledged";
             case PEER_IS_WRITING -> "%s is connected to %s, which is Primary and still writing";

@@ -36,7 +36,7 @@ final class ReprotectMessages {
             case ReprotectCause.AgentsCannotReconnect c ->
                     Message.of(
                                     Reason.MANUAL_ACTION_REQUIRED,
-                                    "node agents cannot reconnect the replicas of %s: %s",
+                                    "node agents cannot repair the replicas of %s: %s",
                                     c.group(),
                                     c.why())
                             .next(

@@ -115,7 +115,9 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
                 null,
                 null,
                 volume.verifyNeeded(),
-                volume.newer());
+                volume.newer(),
+                volume.unexplained(),
+                volume.verifiedBytes());
     }
 
     private static Volume withQuorum(Volume v, boolean quorum) {

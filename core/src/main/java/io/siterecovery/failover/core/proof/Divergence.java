@@ -50,7 +50,11 @@ public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
         StringBuilder data = new StringBuilder(loser.node() + "/" + loser.state().resource());
         generations(toWinner)
                 .forEach(g -> data.append("/" + g.currentUuid() + "/" + g.writtenKib()));
-        return UUID.nameUUIDFromBytes(data.toString().getBytes(UTF_8))
+        return digest(data.toString());
+    }
+
+    static String digest(String data) {
+        return UUID.nameUUIDFromBytes(data.getBytes(UTF_8))
                 .toString()
                 .replace("-", "")
                 .substring(0, 12);

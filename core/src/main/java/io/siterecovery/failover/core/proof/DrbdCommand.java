@@ -79,22 +79,22 @@ public record DrbdCommand(
                 Commands.drbdReconnect(resource(replica), peer.name()));
     }
 
-    static DrbdCommand verify(NodeReport replica, Peer peer) {
+    static DrbdCommand verify(NodeReport replica, Peer peer, long startBytes) {
         return toward(
                 replica,
                 peer,
                 DrbdAction.VERIFY,
-                Expected.NOTHING,
-                Commands.drbdVerify(resource(replica), peer.name()));
+                Expected.verified(startBytes),
+                Commands.drbdVerify(resource(replica), peer.name(), startBytes));
     }
 
     /** Overwrites the peer's blocks that either end has marked out of sync. */
-    static DrbdCommand resync(NodeReport replica, Peer peer) {
+    static DrbdCommand resync(NodeReport replica, Peer peer, Expected expected) {
         return toward(
                 replica,
                 peer,
                 DrbdAction.RESYNC,
-                Expected.NOTHING,
+                expected,
                 Commands.drbdResync(resource(replica), peer.name()));
     }
 

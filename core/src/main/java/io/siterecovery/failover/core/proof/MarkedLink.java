@@ -9,6 +9,7 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.Word;
@@ -49,38 +50,107 @@ record MarkedLink(NodeReport replica, Peer peer) {
     }
 
     /**
-     * The next step toward equal disks.
+     * The next step toward equal disks. A resync destroys the peer's copy of each marked block, so
+     * it is automatic only if the marks are known to be writes that the peer has missed.
      *
      * @param reports of the resource
-     * @return empty if the step is the other end's
+     * @return empty if the step is the other end's, or needs the approval of a {@link #difference}
      */
     Optional<DrbdCommand> repair(List<NodeReport> reports) {
         // A verify of an Outdated disk never ends.
-        if (peer.volumes().stream().anyMatch(link -> isLeftOut(replica, link))) {
-            return Optional.of(DrbdCommand.resync(replica, peer));
+        if (leavesPeerOut()) {
+            return isUnexplained() ? Optional.empty() : Optional.of(resync());
         }
         Optional<MarkedLink> other = otherEnd(reports);
         if (needsVerify(peer)) {
-            return Optional.of(DrbdCommand.verify(replica, peer));
+            // The other end would take a resumed verify for a complete one.
+            boolean resumes =
+                    other.filter(end -> end.isIdle() && !needsVerify(end.peer())).isPresent();
+            return Optional.of(DrbdCommand.verify(replica, peer, resumes ? peer.resumableAt() : 0));
         }
         if (other.filter(end -> needsVerify(end.peer())).isPresent()) {
             return Optional.empty();
         }
-        if (peer.role().is(PRIMARY)) {
-            return other.map(end -> DrbdCommand.resync(end.replica(), end.peer()));
+        if (replica.state().role().is(PRIMARY) || peer.role().is(PRIMARY)) {
+            return primaryEnd(other)
+                    .filter(MarkedLink::hasOnlyMissedWrites)
+                    .map(MarkedLink::resync);
         }
-        boolean peerIsNewer = other.filter(end -> says(end.peer(), PeerVolume::newer)).isPresent();
-        if (replica.state().role().is(PRIMARY) || (says(peer, PeerVolume::newer) && !peerIsNewer)) {
-            return Optional.of(DrbdCommand.resync(replica, peer));
+        if (hasOnlyMissedWrites() && other.filter(MarkedLink::isNewer).isEmpty()) {
+            return Optional.of(resync());
         }
-        if (says(peer, PeerVolume::newer)) {
+        if (!isNewer() && other.filter(MarkedLink::hasOnlyMissedWrites).isPresent()) {
+            return Optional.empty();
+        }
+        if (isKnownToDiffer() || other.filter(MarkedLink::isKnownToDiffer).isPresent()) {
             return Optional.of(DrbdCommand.resyncManually(replica, peer));
         }
         // Such marks are usually left from a resync of both disks from a third node. If they are
         // not, the node agent notices that the reconnect has cleared them.
-        return peerIsNewer || !replica.state().role().is(SECONDARY) || !peer.role().is(SECONDARY)
-                ? Optional.empty()
-                : Optional.of(DrbdCommand.reconnect(replica, peer));
+        return replica.state().role().is(SECONDARY) && peer.role().is(SECONDARY)
+                ? Optional.of(DrbdCommand.reconnect(replica, peer))
+                : Optional.empty();
+    }
+
+    /** Present if the link is a Primary's, and only a user can decide that its data is correct. */
+    Optional<Difference> difference(List<NodeReport> reports) {
+        Optional<MarkedLink> other = otherEnd(reports);
+        // The two ends report the end of a verify or resync at different times.
+        if (other.filter(end -> !end.isIdle()).isPresent()) {
+            return Optional.empty();
+        }
+        long bytes =
+                Math.max(
+                        SiteLink.outOfSync(peer),
+                        other.map(end -> SiteLink.outOfSync(end.peer())).orElse(0L));
+        return primaryEnd(other)
+                .filter(end -> end.peer().role().is(SECONDARY))
+                .filter(end -> end.repair(reports).isEmpty() && repair(reports).isEmpty())
+                .filter(
+                        end ->
+                                end.leavesPeerOut()
+                                        || other.filter(o -> needsVerify(o.peer())).isEmpty())
+                .map(
+                        end ->
+                                new Difference(
+                                        end.replica(),
+                                        end.peer(),
+                                        end.otherEnd(reports).map(back -> back.replica().cluster()),
+                                        bytes));
+    }
+
+    private Optional<MarkedLink> primaryEnd(Optional<MarkedLink> other) {
+        return replica.state().role().is(PRIMARY)
+                ? Optional.of(this)
+                : other.filter(end -> end.replica().state().role().is(PRIMARY));
+    }
+
+    private DrbdCommand resync() {
+        return DrbdCommand.resync(replica, peer, Expected.NOTHING);
+    }
+
+    private boolean leavesPeerOut() {
+        return peer.volumes().stream().anyMatch(link -> isLeftOut(replica, link));
+    }
+
+    private boolean isIdle() {
+        return peer.volumes().stream().allMatch(link -> link.replication().is(ESTABLISHED));
+    }
+
+    private boolean hasOnlyMissedWrites() {
+        return isNewer() && !isUnexplained();
+    }
+
+    private boolean isKnownToDiffer() {
+        return isNewer() || isUnexplained();
+    }
+
+    private boolean isNewer() {
+        return says(peer, PeerVolume::newer);
+    }
+
+    private boolean isUnexplained() {
+        return says(peer, PeerVolume::unexplained);
     }
 
     private Optional<MarkedLink> otherEnd(List<NodeReport> reports) {

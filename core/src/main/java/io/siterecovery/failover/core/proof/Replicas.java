@@ -325,8 +325,11 @@ public final class Replicas {
     }
 
     private ReplicaIssue outOfSync(NodeReport report, Peer peer) {
-        Optional<DrbdCommand> repair =
-                MarkedLink.of(report, peer).flatMap(link -> link.repair(reports));
+        Optional<MarkedLink> marked = MarkedLink.of(report, peer);
+        if (marked.flatMap(link -> link.difference(reports)).isPresent()) {
+            return report.issue(peer, LinkProblem.OUT_OF_SYNC_UNTIL_APPROVED);
+        }
+        Optional<DrbdCommand> repair = marked.flatMap(link -> link.repair(reports));
         if (repair.isEmpty()) {
             return report.issue(
                     peer,

@@ -73,6 +73,30 @@ public record StuckReplicas(Replication replication, Instant now) {
         return List.copyOf(byResource.values());
     }
 
+    /** The links of a site's Primaries that are resynced only with a user's approval. */
+    public List<Difference> differences(ClusterId site) {
+        Map<String, Difference> byId = new LinkedHashMap<>();
+        replication.reports().stream()
+                .flatMap(
+                        replica ->
+                                replica.state().peers().stream()
+                                        .flatMap(peer -> MarkedLink.of(replica, peer).stream()))
+                .filter(link -> isCurrent(link.replica()))
+                .flatMap(
+                        link ->
+                                link
+                                        .difference(
+                                                replication.reportsOf(
+                                                        link.replica().state().resource()))
+                                        .stream())
+                .filter(
+                        found ->
+                                found.primary().cluster().equals(site)
+                                        && isCurrent(found.primary()))
+                .forEach(found -> byId.putIfAbsent(found.id(), found));
+        return List.copyOf(byId.values());
+    }
+
     private Stream<DrbdCommand> repairs(
             BiFunction<NodeReport, Peer, Optional<DrbdCommand>> ofLink) {
         return current()
@@ -177,8 +201,11 @@ public record StuckReplicas(Replication replication, Instant now) {
      * agent checks the current state before it acts.
      */
     private Stream<NodeReport> current() {
-        return replication.reports().stream()
-                .filter(replica -> replica.isCurrentAt(now, Freshness.REPORT))
-                .filter(replica -> !replication.vmsOf(replica.state().resource()).isEmpty());
+        return replication.reports().stream().filter(this::isCurrent);
+    }
+
+    private boolean isCurrent(NodeReport replica) {
+        return replica.isCurrentAt(now, Freshness.REPORT)
+                && !replication.vmsOf(replica.state().resource()).isEmpty();
     }
 }

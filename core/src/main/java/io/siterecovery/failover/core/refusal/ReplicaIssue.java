@@ -51,6 +51,7 @@ public sealed interface ReplicaIssue {
         OUT_OF_SYNC,
         OUT_OF_SYNC_UNTIL_AGENT_REPAIRS,
         OUT_OF_SYNC_UNTIL_VERIFIED,
+        OUT_OF_SYNC_UNTIL_APPROVED,
         DATA_IN_FLIGHT,
         WRITES_NOT_ACKNOWLEDGED,
         PEER_IS_WRITING,

@@ -16,6 +16,7 @@ import io.siterecovery.events.drbd.ActionOutcome;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.Generation;
+import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
@@ -29,6 +30,7 @@ import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
+import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
 import java.util.ArrayList;
@@ -205,6 +207,35 @@ class ReprotectionTest {
         frozen = Optional.empty();
         ownership = FailoverScene.GRANTED;
         assertThat(commands()).isEmpty();
+    }
+
+    @Test
+    void differing_replicas_are_resynced_only_as_far_as_approved() {
+        loser = new SampleReplica(SOURCE, "n1", "n2");
+        winner = new SampleReplica(TARGET, "n2", "n1");
+        winner.role = Role.PRIMARY;
+        loser.to("n2").role = Role.PRIMARY;
+        winner.to("n1").outOfSync = 4096;
+        assertRefused(PENDING, "ApprovalNeeded");
+
+        approved =
+                List.of(
+                        new StuckReplicas(replication(loser.report(), winner.report()), NOW)
+                                .differences(TARGET)
+                                .getFirst()
+                                .id());
+        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(commands())
+                .extracting(DrbdCommand::text)
+                .containsExactly("on n2: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n1");
+        assertThat(commands().getFirst().expected().approvedBytes()).isEqualTo(4096);
+        assertThat(((Failed) judge(new Pending(NOW.minusSeconds(1)))).why().reason())
+                .isEqualTo("ManualActionRequired");
+
+        winner.to("n1").outOfSync = 8192;
+        assertRefused(PENDING, "ApprovalNeeded");
+        winner.to("n1").replication = ReplicationState.SYNC_SOURCE;
+        assertThat(judge(PENDING)).isInstanceOf(FailoverState.Completed.class);
     }
 
     private void assertRefused(Pending pending, String reason) {

@@ -5,6 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.replication;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.ConnectionState;
@@ -160,20 +161,81 @@ class DrbdRepairsTest extends GroupScene {
     }
 
     @Test
-    void marked_blocks_on_a_link_of_the_primary_are_copied_from_the_primary() {
+    void a_primary_resyncs_unasked_only_the_writes_that_its_peer_has_missed() {
         one.role = Role.PRIMARY;
         one.open = true;
         two.to("n1").role = Role.PRIMARY;
         two.to("n1").outOfSync = 4096;
-        two.to("n1").newer = true;
-        String resync = "on n1: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2";
-        assertThat(due()).containsExactly(resync);
-
-        two.to("n1").outOfSync = 0;
+        assertThat(due()).isEmpty();
         one.to("n2").outOfSync = 4096;
+        assertThat(due()).isEmpty();
+
+        one.to("n2").newer = true;
+        two.to("n1").unexplained = true;
+        String resync = "on n1: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2";
         assertThat(due()).containsExactly(resync);
         one.actions = AgentActions.MANUAL;
         assertThat(shown("ReadyForFailover").message()).contains(resync);
+
+        one.to("n2").unexplained = true;
+        assertThat(due()).isEmpty();
+        one.to("n2").disk = DiskState.OUTDATED;
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void the_status_asks_which_copy_of_differing_blocks_to_keep() {
+        one.role = Role.PRIMARY;
+        one.open = true;
+        two.to("n1").role = Role.PRIMARY;
+        one.to("n2").outOfSync = 8192;
+        two.to("n1").outOfSync = 8192;
+        two.to("n1").replication = ReplicationState.VERIFY_T;
+        assertThat(shown("Reprotecting").reason()).isEqualTo("NotSyncing");
+
+        two.to("n1").replication = ReplicationState.ESTABLISHED;
+        assertThat(shown("Reprotecting").reason()).isEqualTo("ReplicasDiffer");
+        assertThat(shown("Reprotecting").message())
+                .contains(
+                        "between n1, where the VM runs, and n2",
+                        "may be corrupt",
+                        "pgctl reprotect",
+                        "--discard");
+        assertThat(shown("ReadyForFailover").message()).contains("see the Reprotecting condition");
+        assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
+        var members = requireNonNull(statuses().getFirst().status().virtualMachines());
+        var discarded = requireNonNull(members.getFirst().divergence());
+        assertThat(discarded.bytes()).isEqualTo(8192);
+        assertThat(discarded.nodes()).containsExactly("n2");
+        assertThat(discarded.ids()).hasSize(1);
+
+        one.actions = AgentActions.MANUAL;
+        assertThat(shown("Reprotecting").message())
+                .contains("on n1: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2");
+    }
+
+    @Test
+    void unexplained_differences_between_secondaries_are_neither_copied_nor_cleared() {
+        for (SampleReplica.Link end : List.of(one.to("n2"), two.to("n1"))) {
+            end.outOfSync = 4096;
+            end.unexplained = true;
+        }
+        for (boolean newer : List.of(false, true)) {
+            one.to("n2").newer = newer;
+            assertThat(shown("ReplicationHealthy").message())
+                    .contains("on n1, only to keep its data", "on n2, only to keep its data");
+            assertThat(new DrbdRepairs(observe()).due()).noneMatch(DrbdCommand::agentCanRun);
+        }
+    }
+
+    @Test
+    void a_verify_resumes_unless_the_other_end_needs_a_complete_one() {
+        one.to("n2").outOfSync = 4096;
+        one.to("n2").verifyNeeded = true;
+        one.to("n2").verifiedBytes = 1L << 20;
+        assertThat(due()).containsExactly("on n1: drbdadm verify --start=2048 pvc-1:n2");
+        two.to("n1").verifyNeeded = true;
+        assertThat(due()).containsExactly("on n1: drbdadm verify --start=0 pvc-1:n2");
     }
 
     @Test

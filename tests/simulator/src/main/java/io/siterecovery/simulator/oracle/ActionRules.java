@@ -129,7 +129,7 @@ public final class ActionRules {
                             .orElse(noPeer);
             case RECONNECT -> peer.map(p -> ofReconnect(replica, p)).orElse(noPeer);
             case VERIFY -> peer.map(_ -> "").orElse(noPeer);
-            case RESYNC -> peer.map(p -> ofResync(replica, p)).orElse(noPeer);
+            case RESYNC -> peer.map(p -> ofResync(request, replica, p)).orElse(noPeer);
             case DISCARD_DIVERGED_DATA -> peer.map(_ -> ofDiscard(request, replica)).orElse(noPeer);
         };
     }
@@ -168,7 +168,12 @@ public final class ActionRules {
      * A peer is ahead of an UpToDate Primary only if a false confirmation has made a second one.
      * The model then lets the peer follow both, which DRBD refuses.
      */
-    private static String ofResync(Replica replica, Replica peer) {
+    private static String ofResync(DrbdActionRequest request, Replica replica, Replica peer) {
+        if (request.expected().approvedBytes() == null
+                && peer.upToDate()
+                && peer.content() == replica.content()) {
+            return "the peer has missed no write, and no user has approved overwriting it";
+        }
         boolean isCurrent = replica.isPrimary() && replica.upToDate();
         return !isCurrent && peer.content() > replica.content() ? "the peer has newer data" : "";
     }

@@ -187,7 +187,7 @@ public final class ActionWorker {
                         world.groupOf(request.resource())
                                 .map(g -> new ActionGuard.Owner(g.deployment(), g.namespace())),
                         history,
-                        Set.of());
+                        state(request.resource()).map(ActionGuard::peersBehind).orElse(Set.of()));
         return ActionGuard.refusals(request, local).stream()
                 .filter(r -> !skipped.contains(r.check()))
                 .findFirst();

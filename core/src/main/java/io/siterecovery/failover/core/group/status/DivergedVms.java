@@ -1,8 +1,11 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Difference;
 import io.siterecovery.failover.core.proof.Divergence;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
+import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Sums up a group's split brains for each VM. */
+/** Sums up, for each VM, the data that {@code pgctl reprotect} would discard. */
 final class DivergedVms {
 
     private final GroupObservation observed;
     private final Optional<SplitBrainRepair> repair;
+    private final List<Difference> differences;
 
     DivergedVms(GroupObservation observed) {
         this.observed = observed;
@@ -29,6 +33,18 @@ final class DivergedVms {
                                                 observed.replication(), active, observed.now()))
                         .filter(found -> !found.commands().isEmpty())
                         .filter(_ -> observed.frozenBy().isEmpty());
+        this.differences =
+                observed.activeSite()
+                        .filter(_ -> repair.isEmpty() && observed.frozenBy().isEmpty())
+                        .map(new StuckReplicas(observed.replication(), observed.now())::differences)
+                        .orElse(List.of());
+    }
+
+    /**
+     * Empty while replicas are StandAlone, so that a user approves one kind of repair at a time.
+     */
+    List<Difference> differences() {
+        return differences;
     }
 
     /** Empty if no replicas are StandAlone. */
@@ -46,7 +62,7 @@ final class DivergedVms {
                         .filter(d -> observed.replication().vmsOf(resource(d)).contains(vm))
                         .toList();
         if (disks.isEmpty()) {
-            return Optional.empty();
+            return differing(vm);
         }
         List<String> ids = disks.stream().map(Divergence::id).toList();
         Instant until =
@@ -62,6 +78,24 @@ final class DivergedVms {
                         growing ? null : until,
                         disks.stream().map(d -> d.loser().node()).distinct().toList(),
                         ids));
+    }
+
+    private Optional<DivergedData> differing(String vm) {
+        List<Difference> links =
+                differences.stream()
+                        .filter(d -> observed.replication().vmsOf(d.resource()).contains(vm))
+                        .toList();
+        if (links.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new DivergedData(
+                        links.getFirst().site().map(ClusterId::name).orElse("unknown"),
+                        links.stream().mapToLong(Difference::bytes).sum(),
+                        null,
+                        null,
+                        links.stream().map(d -> d.replica().name()).distinct().toList(),
+                        links.stream().map(Difference::id).toList()));
     }
 
     /** Several replicas of one disk hold the same writes, so each disk counts once. */

@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Difference;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.Freshness;
@@ -65,6 +66,10 @@ final class EmergencyAftermath {
             return condition(
                     REPROTECTING, "False", "StandAlone", standAlone(diverged.repair().get()));
         }
+        if (!diverged.differences().isEmpty()) {
+            return condition(
+                    REPROTECTING, "False", "ReplicasDiffer", differing(diverged.differences()));
+        }
         Optional<Resync> resync = health.resync();
         if (resync.isPresent()) {
             return condition(REPROTECTING, "True", "Syncing", resync.get().rounded().described());
@@ -82,22 +87,40 @@ final class EmergencyAftermath {
                 : condition(REPROTECTING, "False", "NotSyncing", overwriteWarning());
     }
 
+    private String differing(List<Difference> differences) {
+        List<DrbdCommand> commands = differences.stream().map(Difference::resync).toList();
+        Difference first = differences.getFirst();
+        return "%s: %s differ between %s, where the VM runs, and %s%s. Either copy may be corrupt, so check both nodes' disks (%s). To keep the VM's copy and overwrite the other, run %s"
+                .formatted(
+                        observed.replication().disksOf(first.resource()),
+                        DataLossText.bytes(first.bytes()),
+                        first.primary().node(),
+                        first.replica().name(),
+                        differences.size() > 1
+                                ? " (and %d more)".formatted(differences.size() - 1)
+                                : "",
+                        Commands.explain("ReplicasDiffer"),
+                        step(Commands.reprotectDiscarding(observed.group()), commands));
+    }
+
+    private static String step(String reprotect, List<DrbdCommand> commands) {
+        List<DrbdCommand> manual =
+                commands.stream().filter(command -> !command.agentCanRun()).toList();
+        return manual.isEmpty()
+                ? reprotect
+                : "these commands (%s): %s"
+                        .formatted(
+                                DrbdCommands.whyManual(manual),
+                                DrbdCommands.shown(DrbdCommands.texts(commands)));
+    }
+
     private String standAlone(SplitBrainRepair repair) {
         ClusterId active = observed.activeSite().orElseThrow();
         String reprotect =
                 repair.diverged().isEmpty()
                         ? Commands.reprotect(observed.group())
                         : Commands.reprotectDiscarding(observed.group());
-        List<DrbdCommand> commands = repair.commands();
-        List<DrbdCommand> manual =
-                commands.stream().filter(command -> !command.agentCanRun()).toList();
-        String step =
-                manual.isEmpty()
-                        ? reprotect
-                        : "these commands (%s): %s"
-                                .formatted(
-                                        DrbdCommands.whyManual(manual),
-                                        DrbdCommands.shown(DrbdCommands.texts(commands)));
+        String step = step(reprotect, repair.commands());
         if (repair.isUndecided()) {
             return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
                     .formatted(active, step);
@@ -146,6 +169,7 @@ final class EmergencyAftermath {
         }
         List<String> divergences =
                 observed.replication().volumes().stream()
+                        .filter(_ -> diverged.repair().isPresent())
                         .map(GroupVolume::vm)
                         .distinct()
                         .flatMap(
