@@ -111,9 +111,19 @@ public enum FaultKind {
      */
     NETWORKS,
     /** VMs have no scheduling preferences, so the control plane makes them prefer replicas. */
-    PLACEMENT;
+    PLACEMENT,
+    /** Each disk has a replica at each site, and a tie-breaker on the quorum cluster. */
+    THIRDSITE,
+    /**
+     * Each disk has a replica at each site, and VMs also run on diskless nodes. Quorum is off,
+     * unless there is a third site.
+     */
+    DISKLESS,
+    /** The DRBD Operator replicates the disks. */
+    OPERATOR;
 
     private static final String NONE = "none";
+    private static final String DEFAULT = "default";
     private static final String MIXED = "mixed";
     private static final String ALL = "all";
 
@@ -146,7 +156,7 @@ public enum FaultKind {
 
     /** Faults that must not block any failover. */
     static Set<FaultKind> harmless() {
-        return EnumSet.of(TIEBREAKERS, VERIFY);
+        return EnumSet.of(TIEBREAKERS, VERIFY, THIRDSITE, DISKLESS, OPERATOR);
     }
 
     /** All faults for schedules with a permanent site loss. */
@@ -202,27 +212,20 @@ public enum FaultKind {
      */
     static Set<FaultKind> parse(String words) {
         Set<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
-        if (words.equals(NONE)) {
-            return faults;
-        }
-        if (words.equals(ALL)) {
-            return all();
-        }
-        if (words.equals(MIXED)) {
-            return mixed();
-        }
         for (String word : words.split(",", -1)) {
-            faults.add(
-                    Stream.of(values())
-                            .filter(t -> t.flag().equals(word.strip()))
-                            .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    "unknown fault '%s'. Valid faults: %s. Presets: %s, %s, %s"
-                                                            .formatted(
-                                                                    word, flags(), NONE, MIXED,
-                                                                    ALL))));
+            faults.addAll(
+                    switch (word.strip()) {
+                        case NONE -> Set.<FaultKind>of();
+                        case DEFAULT -> usual();
+                        case MIXED -> mixed();
+                        case ALL -> all();
+                        default -> Set.of(named(word));
+                    });
+        }
+        if (faults.contains(OPERATOR)
+                && Stream.of(THIRDSITE, DISKLESS, NETWORKS).anyMatch(faults::contains)) {
+            throw new IllegalArgumentException(
+                    "operator cannot be combined with thirdsite, diskless or networks");
         }
         if (faults.contains(REQUESTS) && faults.size() > 1) {
             throw new IllegalArgumentException("requests cannot be combined with other faults");
@@ -232,5 +235,17 @@ public enum FaultKind {
                     "with protections, the valid faults are " + write(ofProtections()));
         }
         return faults;
+    }
+
+    private static FaultKind named(String word) {
+        return Stream.of(values())
+                .filter(t -> t.flag().equals(word.strip()))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "unknown fault '%s'. Valid faults: %s. Presets: %s, %s, %s, %s"
+                                                .formatted(
+                                                        word, flags(), NONE, DEFAULT, MIXED, ALL)));
     }
 }

@@ -145,6 +145,7 @@ final class Rescuer extends ScheduledActions {
             if (isDue(command)) {
                 trace.log("user", () -> "on " + node + ": drbdadm " + verb + " " + resource);
                 Optional.ofNullable(world.resources().get(resource))
+                        .filter(r -> r.isOn(node))
                         .ifPresent(r -> run(r.commands(), verb, r.on(node)));
             }
         }

@@ -64,6 +64,7 @@ public final class Schedule {
     private final Optional<NetworkChanges> networks;
     private final Optional<Rescue> rescue;
     private final Optional<EarlyReturn> earlyReturn;
+    private final Optional<ShippedLayouts> shipped;
     private final long chaosEnds;
 
     /** Whether there are no faults, in which case every failover must succeed. */
@@ -84,7 +85,7 @@ public final class Schedule {
         this.seed = seed;
         RandomSource random = new RandomSource(seed);
         trace = new RunTrace(events, tell);
-        Set<FaultKind> wanted = draw(allowed, random.fork());
+        Set<FaultKind> wanted = ShippedLayouts.applicable(draw(allowed, random.fork()), allowed);
         Layout drawn = Layout.any(random.fork());
         // A separate source of random numbers, so that later draws do not depend on it.
         Layout layout = layout(drawn, wanted, new RandomSource(~seed));
@@ -175,6 +176,12 @@ public final class Schedule {
                         ? Optional.of(
                                 new EarlyReturn(events, new RandomSource(~seed), world, control))
                         : Optional.empty();
+        shipped =
+                ShippedLayouts.isAmong(wanted)
+                        ? Optional.of(
+                                new ShippedLayouts(
+                                        events, setting.fork(), trace, world, wanted, chaosEnds))
+                        : Optional.empty();
         if (wanted.contains(FaultKind.DISKS)) {
             long latest = rescue.map(Rescue::at).orElse(15 * SECOND) - 10 * SECOND;
             Reinstallation again =
@@ -198,6 +205,7 @@ public final class Schedule {
 
     private static Layout layout(Layout drawn, Set<FaultKind> wanted, RandomSource random) {
         Layout layout = wanted.contains(FaultKind.TAINTS) ? drawn.crowded() : drawn;
+        layout = ShippedLayouts.layout(layout, wanted, random);
         if (wanted.contains(FaultKind.RESCUES)) {
             layout = Disaster.layout(layout, wanted);
         }
@@ -265,12 +273,14 @@ public final class Schedule {
         networks.ifPresent(NetworkChanges::start);
         closures.ifPresent(TaintedNodeFailovers::begin);
         rescue.ifPresent(Rescue::begin);
+        shipped.ifPresent(ShippedLayouts::begin);
         control.start();
         until(chaosEnds);
         if (failed()) {
             return;
         }
         faults.end();
+        shipped.ifPresent(ShippedLayouts::end);
         closures.ifPresent(TaintedNodeFailovers::end);
         rescue.ifPresent(
                 r ->
@@ -280,12 +290,10 @@ public final class Schedule {
                                 () -> earlyReturn.ifPresent(EarlyReturn::begin)));
         earlyReturn.ifPresent(early -> until(events.micros() + early.length()));
         operators.repairUntilQuiet();
-        long deadline = events.micros() + TIMEOUT;
-        while (!settled() && events.micros() < deadline && !failed()) {
-            until(events.micros() + 5 * SECOND);
+        long deadline = settle();
+        if (!failed() && shipped.filter(ShippedLayouts::failBack).isPresent()) {
+            deadline = settle();
         }
-        // The last edits of users and slow guests still have consequences.
-        until(events.micros() + 30 * SECOND);
         if (networks.isPresent()) {
             networks.get().end();
             until(events.micros() + CLEANUP);
@@ -309,6 +317,17 @@ public final class Schedule {
                 idle();
             }
         }
+    }
+
+    /** Waits until all operations have ended, and returns the deadline for that. */
+    private long settle() {
+        long deadline = events.micros() + TIMEOUT;
+        while (!settled() && events.micros() < deadline && !failed()) {
+            until(events.micros() + 5 * SECOND);
+        }
+        // The last edits of users and slow guests still have consequences.
+        until(events.micros() + 30 * SECOND);
+        return deadline;
     }
 
     private void idle() {
@@ -354,6 +373,7 @@ public final class Schedule {
         world.at(World.QUORUM)
                 .list(ResourceKind.FAILOVER, null)
                 .forEach(f -> ends.merge(end(f), 1, Integer::sum));
+        shipped.ifPresent(s -> s.reached().forEach(situation -> ends.put(situation.label(), 1)));
         return ends;
     }
 

@@ -1,7 +1,9 @@
 package io.siterecovery.simulator.control;
 
 import io.siterecovery.events.cluster.ClusterFact;
+import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -11,6 +13,7 @@ import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.watchers.core.ClusterFacts;
+import io.siterecovery.watchers.core.FrontendVolumes;
 import io.siterecovery.watchers.core.WatchedKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,6 +49,7 @@ final class ClusterWatcher {
     private final CompactedTopic out;
     private final ClusterFacts facts;
     private final OnVolume onVolume;
+    private final FrontendVolumes frontends;
     private final RandomSource random;
     private final DoubleSupplier fault;
     private final Map<WatchedKind, Stream> streams = new LinkedHashMap<>();
@@ -68,6 +72,7 @@ final class ClusterWatcher {
             Network network,
             CompactedTopic out,
             OnVolume onVolume,
+            FrontendVolumes frontends,
             RandomSource random,
             DoubleSupplier fault) {
         this.process = process;
@@ -76,6 +81,7 @@ final class ClusterWatcher {
         this.network = network;
         this.out = out;
         this.onVolume = onVolume;
+        this.frontends = frontends;
         this.random = random;
         this.fault = fault;
         this.facts = new ClusterFacts(namespace == null ? ownsNamespace : namespace::equals);
@@ -221,20 +227,30 @@ final class ClusterWatcher {
     }
 
     private void apply(ClusterFacts.Change change) {
-        String key =
-                new FactKey(
-                                server.name(),
-                                change.kind().resource().qualified(),
-                                change.namespace(),
-                                change.name())
-                        .toString();
         ClusterFact fact = change.fact();
+        if (fact instanceof PersistentVolumeFact volume) {
+            fact = frontends.observe(change.name(), volume);
+        } else if (change.kind() == WatchedKind.PERSISTENT_VOLUME) {
+            frontends.volumeGone(change.name());
+        }
+        put(change.kind(), change.namespace(), change.name(), fact);
+        if (change.kind() == WatchedKind.DRBD_VOLUME) {
+            new TreeMap<>(
+                            frontends.changed(
+                                    change.namespace(), change.name(), (CustomResourceFact) fact))
+                    .forEach(
+                            (name, volume) -> put(WatchedKind.PERSISTENT_VOLUME, "", name, volume));
+        }
+    }
+
+    private void put(WatchedKind kind, String in, String name, @Nullable ClusterFact fact) {
+        String key = new FactKey(server.name(), kind.resource().qualified(), in, name).toString();
         if (fact == null) {
             out.remove(key);
         } else {
             out.put(key, (Record) fact);
         }
-        if (change.kind() == WatchedKind.PERSISTENT_VOLUME) {
+        if (kind == WatchedKind.PERSISTENT_VOLUME) {
             onVolume.seen(key, fact);
         }
     }

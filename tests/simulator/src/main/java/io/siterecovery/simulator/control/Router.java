@@ -80,8 +80,22 @@ final class Router {
                     publishBeats();
                 }
             }
-            case null, default -> {}
+            case null -> tombstone(event);
+            default -> {}
         }
+    }
+
+    /** A tombstone has no body, but its ID is {@code <incarnation>-<sequence>}. */
+    private void tombstone(ReceivedEvent event) {
+        String[] key = event.key().split("/", 2);
+        String id = event.headers().getOrDefault("ce_id", "");
+        int dash = id.lastIndexOf('-');
+        agent(key[0]).recordRead(id.substring(0, dash), Long.parseLong(id.substring(dash + 1)));
+        latest.remove(event.key());
+        if (owners.owns(key[1])) {
+            words.add(key[0], event.offset());
+        }
+        routed.remove(cluster + "/" + event.key());
     }
 
     private void route(RoutedDrbdState known) {

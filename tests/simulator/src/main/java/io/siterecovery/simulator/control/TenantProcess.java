@@ -2,6 +2,7 @@ package io.siterecovery.simulator.control;
 
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.ClusterFact;
+import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.TenantWork;
@@ -14,6 +15,7 @@ import io.siterecovery.platform.Tenant;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.World;
+import io.siterecovery.watchers.core.FrontendVolumes;
 import io.siterecovery.watchers.core.ResourceOwners;
 import io.siterecovery.watchers.core.WatchedKind;
 import java.util.ArrayList;
@@ -145,8 +147,27 @@ final class TenantProcess {
                         around.network(),
                         facts,
                         this::volume,
+                        frontends(cluster),
                         random.fork(),
                         around.watchTrouble()));
+    }
+
+    /** Begins with the DRBDVolumes that an earlier run has published, as the product does. */
+    private FrontendVolumes frontends(String cluster) {
+        FrontendVolumes frontends = new FrontendVolumes();
+        facts.states()
+                .forEach(
+                        (text, data) -> {
+                            if (data instanceof CustomResourceFact volume) {
+                                FactKey key = FactKey.parse(text);
+                                if (key.cluster().equals(cluster)
+                                        && key.kind()
+                                                .equals(ResourceKind.DRBD_VOLUME.qualified())) {
+                                    frontends.changed(key.namespace(), key.name(), volume);
+                                }
+                            }
+                        });
+        return frontends;
     }
 
     /** No fact of an earlier run counts as complete any more, so the work may start. */

@@ -197,11 +197,7 @@ public final class ActionWorker {
             Replica replica, DrbdActionRequest.@Nullable PeerRef wanted) {
         return replica.links.stream()
                 .map(link -> link.peer)
-                .filter(
-                        p ->
-                                wanted != null
-                                        && replica.resource.replicas().indexOf(p)
-                                                == wanted.nodeId())
+                .filter(p -> wanted != null && p.id == wanted.nodeId())
                 .findFirst();
     }
 

@@ -40,6 +40,10 @@ public final class Agent {
     private final RandomSource random;
     private final Map<String, DrbdResourceState> told = new TreeMap<>();
     private final Set<String> changed = new TreeSet<>();
+
+    /** Resources that may have a record in the topic. The real agent reads them from there. */
+    private final Set<String> published = new TreeSet<>();
+
     private final Set<String> majoritySeen = new TreeSet<>();
     private final SyncTimestamps synced = new SyncTimestamps();
     private final ActionWorker actions;
@@ -47,6 +51,7 @@ public final class Agent {
     private boolean lost;
     private boolean module = true;
     private boolean complete;
+    private boolean dumping;
     private boolean publishing;
     private int incarnation;
     private long sequence;
@@ -131,6 +136,7 @@ public final class Agent {
         synced.forget();
         actions.restarted();
         resources.stream().filter(r -> r.isOn(node)).forEach(r -> changed.add(r.name()));
+        changed.addAll(published);
         int mine = incarnation;
         events.after(random.between(1, 50) * EventQueue.MILLI, () -> dump(mine));
         events.after(random.between(0, BEAT), () -> beat(mine));
@@ -164,8 +170,10 @@ public final class Agent {
     private void dump(int mine) {
         if (is(mine) && module) {
             publishing = false;
-            complete = true;
+            dumping = true;
             publish();
+            dumping = false;
+            complete = true;
             dumped = sequence;
         }
     }
@@ -183,6 +191,11 @@ public final class Agent {
     }
 
     private void tell(DrbdResource resource) {
+        if (!resource.isOn(node) || !resource.on(node).up) {
+            withdraw(resource.name());
+            return;
+        }
+        published.add(resource.name());
         Replica replica = resource.on(node);
         synced.observe(replica, events.now());
         DrbdResourceState state =
@@ -192,29 +205,42 @@ public final class Agent {
         if (before != null && ReplicaReport.same(before, state)) {
             return;
         }
-        sequence++;
+        record(resource.name(), ReplicaReport.numbered(synced.on(replica, state), sequence + 1));
+        if (before != null && before.role().is(Role.PRIMARY) && !state.role().is(Role.PRIMARY)) {
+            pollUntilQuiet(incarnation, resource, events.micros() + 10 * EventQueue.SECOND);
+        }
+    }
+
+    /** Publishes a tombstone, unless this run has done so already. */
+    private void withdraw(String resource) {
+        boolean atStart = dumping && published.contains(resource);
+        if (told.remove(resource) != null || atStart) {
+            majoritySeen.remove(resource);
+            record(resource, null);
+        }
+    }
+
+    private void record(String resource, @Nullable DrbdResourceState state) {
         int mine = incarnation;
-        long number = sequence;
+        long number = ++sequence;
         unsettled.add(events.micros());
         send(
                 mine,
-                node + "/" + resource.name(),
-                ReplicaReport.numbered(synced.on(replica, state), number),
+                node + "/" + resource,
+                state,
+                state == null ? Map.of("ce_id", incarnation() + "-" + number) : Map.of(),
                 () -> {
                     unsettled.poll();
                     acknowledged = number;
                     heartbeatForChanges(mine);
                 });
-        if (before != null && before.role().is(Role.PRIMARY) && !state.role().is(Role.PRIMARY)) {
-            pollUntilQuiet(mine, resource, events.micros() + 10 * EventQueue.SECOND);
-        }
     }
 
     private void pollUntilQuiet(int mine, DrbdResource resource, long until) {
         events.after(
                 POLL_AFTER_DEMOTION,
                 () -> {
-                    if (is(mine)) {
+                    if (is(mine) && resource.isOn(node)) {
                         tell(resource);
                         boolean busy =
                                 resource.on(node).links.stream().anyMatch(l -> l.inFlight > 0);
@@ -270,6 +296,7 @@ public final class Agent {
                 mine,
                 node,
                 heartbeat,
+                Map.of(),
                 () -> {
                     beatOnTheWay = false;
                     heartbeatForChanges(mine);
@@ -298,19 +325,29 @@ public final class Agent {
      * Sends a record. Records keep their order, but a record may be appended long after it was
      * given to Kafka's client.
      */
-    private void send(int mine, String key, Record data, Runnable acknowledgement) {
+    private void send(
+            int mine,
+            String key,
+            @Nullable Record data,
+            Map<String, String> headers,
+            Runnable acknowledgement) {
         long arrival = events.micros() + broker.lag(random);
         lastArrival = Math.max(lastArrival, arrival);
         events.after(
                 lastArrival - events.micros(),
-                () -> broker.whenThere(() -> append(mine, key, data, acknowledgement)));
+                () -> broker.whenThere(() -> append(mine, key, data, headers, acknowledgement)));
     }
 
-    private void append(int mine, String key, Record data, Runnable acknowledgement) {
+    private void append(
+            int mine,
+            String key,
+            @Nullable Record data,
+            Map<String, String> headers,
+            Runnable acknowledgement) {
         if (!is(mine)) {
             return;
         }
-        long offset = broker.append(topic, key, data, Map.of());
+        long offset = broker.append(topic, key, data, headers);
         lastAnswer = Math.max(lastAnswer, events.micros() + random.around(EventQueue.MILLI));
         events.after(
                 lastAnswer - events.micros(),
@@ -332,7 +369,7 @@ public final class Agent {
         if (replica.forced) {
             return true;
         }
-        if (replica.connected().findAny().isPresent() && replica.hasMajority()) {
+        if (replica.connected().findAny().isPresent() && replica.showsMajority()) {
             majoritySeen.add(replica.resource.name());
         }
         return majoritySeen.contains(replica.resource.name()) ? false : null;

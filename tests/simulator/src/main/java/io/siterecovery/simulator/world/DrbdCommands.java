@@ -28,6 +28,7 @@ public final class DrbdCommands {
         if (!replica.up
                 || replica.diskless
                 || replica.hasDeadLink()
+                || resource.diskless().isVetoed(replica)
                 || replica.connected().anyMatch(Link::peerIsPrimary)) {
             return false;
         }

@@ -60,7 +60,8 @@ final class DrbdConnections {
         for (Link link : resource.links().toList()) {
             if (link.connection == ConnectionState.CONNECTING
                     && link.back().connection == ConnectionState.CONNECTING
-                    && reachable(link)) {
+                    && reachable(link)
+                    && !DisklessRules.isRetried(link)) {
                 connect(link);
             }
         }
@@ -100,7 +101,7 @@ final class DrbdConnections {
         resource.touched(link.owner);
     }
 
-    private boolean reachable(Link link) {
+    boolean reachable(Link link) {
         return link.owner.up
                 && link.peer.up
                 && (link.owner.site.equals(link.peer.site)
@@ -166,7 +167,11 @@ final class DrbdConnections {
     }
 
     boolean hasQuorum(Replica replica) {
-        return !resource.options().majority() || replica.forced || replica.hasMajority();
+        return !resource.options().majority()
+                || replica.forced
+                || (resource.has(Quirk.RELAYS)
+                        ? DisklessRules.hasQuorum(replica)
+                        : replica.hasMajority());
     }
 
     private void connect(Link link) {
@@ -180,9 +185,12 @@ final class DrbdConnections {
         }
         boolean aFollowsB = diskless || b.precedes(a);
         boolean bFollowsA = diskless || a.precedes(b);
-        if (wouldHaveTwoPrimaries(a, b) || (!aFollowsB && !bFollowsA)) {
-            link.lose(ConnectionState.STAND_ALONE);
-            back.lose(ConnectionState.STAND_ALONE);
+        if (wouldHaveTwoPrimaries(a, b)
+                || (!aFollowsB && !bFollowsA)
+                || DisklessRules.hasOtherData(link)
+                || DisklessRules.hasOtherData(back)) {
+            refuse(link);
+            refuse(back);
             resource.touched(a);
             resource.touched(b);
             return;
@@ -191,8 +199,12 @@ final class DrbdConnections {
         back.connection = ConnectionState.CONNECTED;
         link.peerOutdated = false;
         back.peerOutdated = false;
-        a.forced = false;
-        b.forced = false;
+        link.met = true;
+        back.met = true;
+        if (!diskless || !resource.has(Quirk.RELAYS)) {
+            a.forced = false;
+            b.forced = false;
+        }
         a.quorum = hasQuorum(a);
         b.quorum = hasQuorum(b);
         boolean same = aFollowsB && bFollowsA;
@@ -206,6 +218,14 @@ final class DrbdConnections {
         }
         resource.touched(a);
         resource.touched(b);
+    }
+
+    /** In the lab, a tie-breaker at a third site kept waiting for the node that had dropped it. */
+    private static void refuse(Link link) {
+        link.lose(
+                link.owner.site.equals(Layout.THIRD_SITE)
+                        ? ConnectionState.CONNECTING
+                        : ConnectionState.STAND_ALONE);
     }
 
     /** {@code --discard-my-data} replaces the owner's data, with or without a split brain. */

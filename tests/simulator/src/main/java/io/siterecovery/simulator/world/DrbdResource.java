@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -34,10 +35,17 @@ public final class DrbdResource {
     private final EventQueue events;
     private final RandomSource random;
     private final DrbdConnections connections;
+    private final DisklessRules diskless;
     private final WriteLog writes = new WriteLog();
     private final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
     private final List<Replica> replicas = new ArrayList<>();
     private Consumer<Replica> changed = r -> {};
+
+    /** Brings a replica up after its node has started. */
+    Consumer<Replica> starter = replica -> switchTo(replica, true);
+
+    /** Whether a VM can use it on a node without a replica. */
+    boolean remoteAccess;
 
     private long generations;
     private String olderStart = "";
@@ -53,6 +61,18 @@ public final class DrbdResource {
         this.events = events;
         this.random = random;
         this.connections = new DrbdConnections(this, events, random, sitesReachOneAnother);
+        this.diskless = new DisklessRules(this, connections, events, random);
+    }
+
+    DisklessRules diskless() {
+        return diskless;
+    }
+
+    int freeId() {
+        return IntStream.iterate(0, id -> id + 1)
+                .filter(id -> replicas.stream().noneMatch(r -> r.id == id))
+                .findFirst()
+                .orElseThrow();
     }
 
     void place(String site, String node) {
@@ -186,9 +206,22 @@ public final class DrbdResource {
         return replicas.stream().anyMatch(r -> r.node.equals(node) && !r.diskless);
     }
 
+    /** Whether its PersistentVolume lets a VM be scheduled there. */
+    public boolean isUsableOn(String node) {
+        return remoteAccess || hasDiskOn(node);
+    }
+
+    /** False if DRBD's agents would taint the node. They do not know a disk that is not there. */
+    boolean mayOpenOn(String node) {
+        return !isOn(node) || on(node).mayPromote() || on(node).promoted;
+    }
+
     /** Opens the device for writing, which promotes the replica. Returns whether it is open. */
     boolean open(Replica replica) {
-        boolean promotes = replica.mayPromote(has(Quirk.TWO_PRIMARIES)) && !replica.hasDeadLink();
+        boolean promotes =
+                replica.mayPromote(has(Quirk.TWO_PRIMARIES))
+                        && !replica.hasDeadLink()
+                        && !diskless.isVetoed(replica);
         if (!replica.up || !(replica.open || promotes || (replica.promoted && replica.quorum))) {
             return false;
         }
@@ -206,6 +239,7 @@ public final class DrbdResource {
      * source failed before it noticed the cut, no report can tell the two disks apart.
      */
     private void noteOlderStart(Replica replica) {
+        diskless.olderStart(replica).ifPresent(start -> olderStart = start);
         replicas.stream()
                 .filter(_ -> replica.farCut && replica.disk == DiskState.UP_TO_DATE)
                 .filter(_ -> !has(Quirk.NOTICES_LATE) || replica.knownToLack > replica.content)
@@ -252,7 +286,11 @@ public final class DrbdResource {
     void write(Replica replica) {
         if (!replica.canWrite()
                 || replica.connected()
-                        .anyMatch(l -> l.dead && l.carriesData() && !l.isAsynchronous())) {
+                        .anyMatch(l -> l.dead && !l.peer.diskless && !l.isAsynchronous())) {
+            return;
+        }
+        if (replica.diskless) {
+            diskless.write(replica, base -> writes.add(base, events.micros()));
             return;
         }
         long number = writes.add(replica.readable(), events.micros());
@@ -349,10 +387,19 @@ public final class DrbdResource {
         replica.ownLine = true;
         replica.connected()
                 .filter(l -> l.live() && l.established())
+                .filter(l -> !replica.diskless || l.peer.content == replica.content)
                 .forEach(l -> l.peer.generations = new ArrayList<>(replica.generations));
     }
 
     void power(Replica replica, boolean on) {
+        if (on) {
+            starter.accept(replica);
+        } else {
+            switchTo(replica, false);
+        }
+    }
+
+    void switchTo(Replica replica, boolean on) {
         boolean writerLost = replica.primary && !on;
         replica.links.forEach(link -> link.back().remember());
         replica.up = on;
@@ -362,6 +409,7 @@ public final class DrbdResource {
             replica.primary = false;
             replica.promoted = false;
             replica.written = 0;
+            diskless.forget(replica);
             replica.links.forEach(link -> link.discards = OptionalLong.empty());
         } else {
             replica.links.stream()
@@ -398,6 +446,10 @@ public final class DrbdResource {
     }
 
     void touched(Replica replica) {
+        if (has(Quirk.RELAYS)) {
+            diskless.settle();
+            replicas.forEach(changed);
+        }
         replicas.forEach(each -> each.changed(events.micros()));
         changed.accept(replica);
         replica.connected().forEach(l -> changed.accept(l.peer));

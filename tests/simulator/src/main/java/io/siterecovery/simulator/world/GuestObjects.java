@@ -56,6 +56,9 @@ final class GuestObjects {
 
     void attach(Guest guest) {
         for (String claim : guest.machine.claims()) {
+            if (volumes.isLocal(guest.machine, claim)) {
+                continue;
+            }
             volumes.bind(guest.machine, claim);
             String volume = guest.disk(claim).name();
             ObjectKey key = attachment(guest, claim);

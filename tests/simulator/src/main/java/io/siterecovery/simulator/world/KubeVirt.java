@@ -260,6 +260,11 @@ public final class KubeVirt {
             return;
         }
         for (String claim : guest.machine.claims()) {
+            if (!guest.disk(claim).isOn(guest.node)) {
+                // LINSTOR has not added the diskless node yet.
+                events.after(EventQueue.SECOND, () -> open(guest));
+                return;
+            }
             Replica device = guest.disk(claim).on(guest.node);
             if (device.resource.open(device)) {
                 if (!guest.devices.contains(device)) {

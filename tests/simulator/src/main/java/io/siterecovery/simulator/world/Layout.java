@@ -26,7 +26,27 @@ public record Layout(
         boolean unclear,
         boolean automatic,
         String tieBreaker,
-        boolean bare) {
+        boolean bare,
+        Access access) {
+
+    /** How a VM reaches its disks. */
+    public enum Access {
+        /** LINSTOR's disks, from a node that has a replica. */
+        LOCAL,
+        /** LINSTOR's disks, from any node. */
+        REMOTE,
+        /** The same, and a diskless node has {@code tiebreaker no}. */
+        REMOTE_WITHOUT_VOTE,
+        /** The DRBD Operator's frontend volumes. */
+        FRONTEND;
+
+        boolean isRemote() {
+            return this == REMOTE || this == REMOTE_WITHOUT_VOTE;
+        }
+    }
+
+    /** The location of a tie-breaker on the quorum cluster, which has no agent. */
+    public static final String THIRD_SITE = "third";
 
     /** The location of a tie-breaker that never connects. */
     public static final String NOWHERE = "nowhere";
@@ -46,7 +66,8 @@ public record Layout(
                 false,
                 false,
                 "",
-                false);
+                false,
+                Access.LOCAL);
     }
 
     /** The given number of groups, with one VM each. */
@@ -105,7 +126,8 @@ public record Layout(
                         random.chance(0.05),
                         random.chance(0.3),
                         "",
-                        false);
+                        false,
+                        Access.LOCAL);
         // Drawn last, so that seeds without a boot order keep their schedules.
         return random.between(1, 10) > 7 ? flat.ordered(random) : flat;
     }
@@ -173,7 +195,8 @@ public record Layout(
                 unclear,
                 automatic,
                 tieBreaker,
-                bare);
+                bare,
+                access);
     }
 
     /** This layout with each disk replicated on at least this many nodes of a site. */
@@ -220,7 +243,8 @@ public record Layout(
                 unclear,
                 automatic,
                 tieBreakerAt,
-                bare);
+                bare,
+                access);
     }
 
     /** This layout with only DRBD replicas at the second site. */
@@ -238,7 +262,36 @@ public record Layout(
                 false,
                 automatic,
                 tieBreaker,
-                true);
+                true,
+                access);
+    }
+
+    /**
+     * This layout with one replica at each site, as deploy/linstor and the DRBD Operator place
+     * them. Only a tie-breaker at a third site turns quorum on.
+     */
+    public Layout shipped(boolean thirdSite, Access how, boolean failsOverAutomatically) {
+        boolean remote = how.isRemote();
+        return new Layout(
+                deployments,
+                groups,
+                remote ? 2 : eastNodes,
+                remote ? 2 : westNodes,
+                1,
+                1,
+                // The model has no protocol A for a diskless Primary. The classes use protocol C.
+                new DrbdResource.Options(drbd.asynchronous() && !remote, thirdSite),
+                eastPolicies,
+                westPolicies,
+                unclear,
+                failsOverAutomatically,
+                thirdSite ? THIRD_SITE : "",
+                bare,
+                how);
+    }
+
+    public boolean hasThirdSite() {
+        return tieBreaker.equals(THIRD_SITE);
     }
 
     int replicas(String site) {

@@ -31,11 +31,16 @@ final class Link {
     /** Protocol A: acknowledged writes in the send buffer of a dead link. No counter shows them. */
     long unsent;
 
-    /** Whether the owner was promoted by force, and has regarded the peer as Outdated since. */
+    /**
+     * Whether the owner regards the absent peer as Outdated, as it does after a forced promotion.
+     */
     boolean peerOutdated;
 
     /** The owner's content when {@code --discard-my-data} was set; empty if it is not set. */
     OptionalLong discards = OptionalLong.empty();
+
+    /** Whether it was ever connected. Until then, a disk does not count a diskless peer's vote. */
+    boolean met = true;
 
     private boolean sawPrimary;
     private DiskState sawDisk = DiskState.DUNKNOWN;
@@ -43,6 +48,13 @@ final class Link {
     Link(Replica owner, Replica peer) {
         this.owner = owner;
         this.peer = peer;
+    }
+
+    static Link unconnected(Replica owner, Replica peer) {
+        Link link = new Link(owner, peer);
+        link.met = false;
+        link.lose(ConnectionState.CONNECTING);
+        return link;
     }
 
     boolean connected() {
@@ -74,7 +86,11 @@ final class Link {
         if (!connected()) {
             return peerOutdated ? DiskState.OUTDATED : DiskState.DUNKNOWN;
         }
-        return dead ? sawDisk : peer.disk;
+        DiskState shown = dead ? sawDisk : peer.disk;
+        // A diskless node does not read from a disk that lacks the data which it has exposed.
+        return owner.client && shown == DiskState.UP_TO_DATE && !owner.precedes(peer)
+                ? DiskState.OUTDATED
+                : shown;
     }
 
     boolean isAsynchronous() {

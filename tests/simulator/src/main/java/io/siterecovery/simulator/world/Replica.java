@@ -17,8 +17,23 @@ public final class Replica {
     final String site;
     final String node;
 
-    /** Whether this is a tie-breaker, which has a vote and no disk. */
+    /** DRBD's node ID. */
+    final int id;
+
+    /** Whether this is a tie-breaker or a client. */
     final boolean diskless;
+
+    /** Whether it is a diskless node that was added to run a VM. */
+    boolean client;
+
+    /** False for a diskless node with {@code tiebreaker no}. */
+    boolean votes = true;
+
+    /** Whether it has lost its Primary, and waits for a peer to say whether that one is gone. */
+    boolean awaitsPeer;
+
+    /** Whether LINSTOR has deleted it. */
+    boolean deleted;
 
     final List<Link> links = new ArrayList<>();
 
@@ -71,6 +86,7 @@ public final class Replica {
         this.resource = resource;
         this.site = site;
         this.node = node;
+        this.id = resource.freeId();
         this.diskless = diskless;
         this.generations.add(0L);
         if (diskless) {
@@ -146,9 +162,11 @@ public final class Replica {
         return quorum;
     }
 
-    /** Whether I/O is suspended for lack of quorum. */
+    /** Whether I/O is suspended for lack of quorum, or of a disk with current data. */
     public boolean isFrozen() {
-        return up && !quorum && resource.has(Quirk.SUSPENDS_IO);
+        return up
+                && (!quorum || (client && primary && !reachesData()))
+                && resource.has(Quirk.SUSPENDS_IO);
     }
 
     /** Whether a process that has the device open waits in the kernel, so that it cannot end. */
@@ -312,11 +330,20 @@ public final class Replica {
         return 2 * visible > voters || (2 * visible == voters && tieBroken);
     }
 
+    /** Whether its agent sees a majority. A tie-breaker at a third site does not convince it. */
+    boolean showsMajority() {
+        return resource.has(Quirk.RELAYS) ? DisklessRules.seesMostDisks(this) : hasMajority();
+    }
+
     Stream<Link> connected() {
         return links.stream().filter(Link::connected);
     }
 
     Link to(Replica peer) {
+        if (deleted || peer.deleted) {
+            // A command can arrive after its node has left the resource.
+            return Link.unconnected(this, peer);
+        }
         return links.stream().filter(l -> l.peer.equals(peer)).findFirst().orElseThrow();
     }
 

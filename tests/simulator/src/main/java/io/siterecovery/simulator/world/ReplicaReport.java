@@ -29,7 +29,7 @@ final class ReplicaReport {
             peers.add(
                     new Peer(
                             link.peer.node,
-                            replica.resource.replicas().indexOf(link.peer),
+                            link.peer.id,
                             Word.of(link.connection),
                             Word.of(
                                     !there
@@ -54,7 +54,8 @@ final class ReplicaReport {
                             link.isAsynchronous() ? "A" : "C",
                             false,
                             null,
-                            null));
+                            null,
+                            link.peer.votes ? null : false));
         }
         return new DrbdResourceState(
                 replica.node,
@@ -63,7 +64,7 @@ final class ReplicaReport {
                 0,
                 now,
                 Word.of(replica.primary ? Role.PRIMARY : Role.SECONDARY),
-                List.of(replica.suspended ? "user" : replica.isFrozen() ? "quorum" : "no"),
+                List.of(suspension(replica)),
                 false,
                 replica.mayPromote(),
                 null,
@@ -81,6 +82,13 @@ final class ReplicaReport {
                         replica.resource.options().majority() ? "majority" : "off",
                         replica.resource.has(Quirk.SUSPENDS_IO) ? "suspend-io" : "io-error"),
                 quorumWithoutPeer);
+    }
+
+    private static String suspension(Replica replica) {
+        if (replica.suspended) {
+            return "user";
+        }
+        return !replica.isFrozen() ? "no" : replica.quorum ? "no-data" : "quorum";
     }
 
     /** Whether two states are equal for readers. */

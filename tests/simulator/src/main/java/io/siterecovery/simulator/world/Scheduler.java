@@ -43,17 +43,13 @@ final class Scheduler {
         List<String> able =
                 nodes.stream()
                         .filter(node -> blockingTaints(node, tolerated).findAny().isEmpty())
-                        .filter(node -> disks.stream().allMatch(disk -> disk.hasDiskOn(node)))
+                        .filter(node -> disks.stream().allMatch(disk -> disk.isUsableOn(node)))
                         .filter(node -> !shunned.contains(node))
                         .toList();
         List<String> best =
                 able.stream()
                         .filter(_ -> enableTaints)
-                        .filter(
-                                node ->
-                                        disks.stream()
-                                                .map(disk -> disk.on(node))
-                                                .allMatch(r -> r.mayPromote() || r.promoted))
+                        .filter(node -> disks.stream().allMatch(disk -> disk.mayOpenOn(node)))
                         .toList();
         return best.isEmpty() ? able : best;
     }

@@ -59,7 +59,8 @@ final class SyncTimestamps {
                 peer.protocol(),
                 peer.allowTwoPrimaries(),
                 hasData ? now : null,
-                now ? null : last.get(link));
+                now ? null : last.get(link),
+                peer.tiebreaker());
     }
 
     private static boolean isInSync(Link link) {

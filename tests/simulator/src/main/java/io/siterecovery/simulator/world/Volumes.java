@@ -55,6 +55,14 @@ final class Volumes {
                 .map(pv -> pv.text("spec", "csi", "volumeHandle"));
     }
 
+    /** Whether the PVC is bound to a local volume, which needs no VolumeAttachment. */
+    boolean isLocal(Machine machine, String claim) {
+        return server.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
+                .flatMap(pvc -> volume(pvc.text("spec", "volumeName")))
+                .filter(pv -> pv.at("spec", "local").isObject())
+                .isPresent();
+    }
+
     /** Binds the PVC of a starting VM, unless it is already bound. */
     void bind(Machine machine, String claim) {
         if (!played && copied(machine, claim).isEmpty()) {

@@ -43,6 +43,7 @@ public final class World {
     private long outageEnded = Long.MIN_VALUE;
     private Optional<Linstor> linstor = Optional.empty();
     private final Hosts hosts;
+    private final ThirdSite thirdSite;
     private final Set<DrbdResource> visible = new HashSet<>();
     private final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
     private boolean replicationCut;
@@ -53,6 +54,7 @@ public final class World {
         this.events = events;
         this.trace = trace;
         this.hosts = new Hosts(this, events, random.fork(), trace);
+        this.thirdSite = new ThirdSite(this, trace);
         this.broker = new Broker(events);
         server(EAST, layout.eastPolicies());
         server(WEST, layout.westPolicies());
@@ -65,7 +67,13 @@ public final class World {
         if (layout.bare()) {
             kubeVirts.values().forEach(k -> k.volumes().play());
         }
+        if (layout.access().isRemote()) {
+            new DisklessClients(this, events, trace).start();
+        }
         layout.deployments().forEach(this::deployment);
+        if (layout.access() == Layout.Access.FRONTEND) {
+            new OperatorReplicas(this, events, random.fork(), trace).start();
+        }
         layout.groups().forEach(this::group);
         agents.values().forEach(Agent::start);
     }
@@ -81,12 +89,7 @@ public final class World {
 
     private DrbdResource disk(String name, RandomSource random) {
         DrbdResource resource =
-                new DrbdResource(
-                        name,
-                        layout.drbd(),
-                        events,
-                        random,
-                        (a, b) -> a.equals(b) || !replicationCut);
+                new DrbdResource(name, layout.drbd(), events, random, this::replicates);
         for (String site : List.of(EAST, WEST)) {
             List<String> nodes = layout.nodes(site);
             int replicas = layout.replicas(site);
@@ -98,9 +101,27 @@ public final class World {
         if (layout.tieBreaker().equals(Layout.NOWHERE)) {
             resource.breakTies(Layout.NOWHERE, Layout.NOWHERE + "-node1");
         }
+        if (layout.hasThirdSite()) {
+            resource.breakTies(Layout.THIRD_SITE, ThirdSite.NODE);
+        }
+        resource.remoteAccess = layout.access().isRemote();
+        if (layout.hasThirdSite() || resource.remoteAccess) {
+            resource.add(Quirk.RELAYS);
+        }
         quirks.forEach(resource::add);
         resources.put(name, resource);
         return resource;
+    }
+
+    private boolean replicates(String one, String other) {
+        if (one.equals(Layout.THIRD_SITE) || other.equals(Layout.THIRD_SITE)) {
+            return thirdSite.reaches(one.equals(Layout.THIRD_SITE) ? other : one);
+        }
+        return one.equals(other) || !replicationCut;
+    }
+
+    public ThirdSite thirdSite() {
+        return thirdSite;
     }
 
     /** Gives all disks this behaviour, including those that are created later. */
@@ -283,7 +304,9 @@ public final class World {
                         new ProtectionZoneSpec(
                                 new ProtectionZoneSpec.Site(EAST, null, null),
                                 new ProtectionZoneSpec.Site(WEST, null, null),
-                                "linstor",
+                                layout.access() == Layout.Access.FRONTEND
+                                        ? "drbd-operator"
+                                        : "linstor",
                                 namespaces,
                                 layout.automatic() ? "Automatic" : "Manual",
                                 60,
@@ -347,7 +370,8 @@ public final class World {
     private void define(Machine machine, String site, boolean runs) {
         Author owner = Author.person("owner");
         ApiServer server = at(site);
-        for (String claim : machine.claims()) {
+        boolean ofLinstor = layout.access() != Layout.Access.FRONTEND;
+        for (String claim : ofLinstor ? machine.claims() : List.<String>of()) {
             String volume = machine.resource(claim);
             server.create(
                     owner, ResourceKind.PERSISTENT_VOLUME, Objects.volume(machine, claim, volume));
@@ -432,13 +456,14 @@ public final class World {
                 .filter(g -> g.disks.containsValue(resource));
     }
 
-    /** Connects or disconnects a site, except for its replication. */
+    /** Connects or disconnects a site, except for its replication to the other site. */
     public void reached(String site, boolean reached) {
         if (reached) {
             unreachedSince.remove(site);
         } else {
             unreachedSince.put(site, events.micros());
         }
+        thirdSite.reconsiderLinks();
     }
 
     /** When the site became unreachable; never, if it is reachable. */
