@@ -31,7 +31,16 @@ final class RevealingFaults {
                     entry("first-volume-is-believed", EnumSet.of(FaultKind.DISKS)),
                     entry("open-after-30-s", EnumSet.of(FaultKind.RETURNS)));
 
+    private static final Map<String, String> OF_LAYOUTS =
+            Map.of(
+                    "tie-breaker-proves-data", "thirdsite,rescues,replication",
+                    "diskless-is-stopped", "diskless,stubborn",
+                    "frontends-are-unmapped", "operator");
+
     static Set<FaultKind> of(String mutant) {
+        if (OF_LAYOUTS.containsKey(mutant)) {
+            return FaultKind.parse(OF_LAYOUTS.get(mutant));
+        }
         if (OF_RESCUES.containsKey(mutant)) {
             Set<FaultKind> faults = EnumSet.copyOf(OF_RESCUES.get(mutant));
             faults.add(FaultKind.RESCUES);

@@ -220,6 +220,12 @@ public final class Schedule {
                 : layout;
     }
 
+    /** Whether this seed picks every one of these faults. */
+    static boolean picksAll(long seed, Set<FaultKind> allowed) {
+        return ShippedLayouts.applicable(draw(allowed, new RandomSource(seed).fork()), allowed)
+                .containsAll(allowed);
+    }
+
     /** Draws the faults of a seed: none, some or all. */
     private static Set<FaultKind> draw(Set<FaultKind> allowed, RandomSource random) {
         double share = random.of(List.of(0.0, 0.15, 0.3, 0.6));

@@ -4,6 +4,7 @@ import io.siterecovery.agent.core.ActionGuard;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.TenantExecutor;
+import io.siterecovery.watchers.core.WatchedKind;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,6 +24,10 @@ public interface Bugs {
 
     default TenantExecutor turns(TenantExecutor sound) {
         return sound;
+    }
+
+    default boolean watches(WatchedKind kind) {
+        return true;
     }
 
     /** The check that the node agents' guard skips. */

@@ -132,6 +132,7 @@ final class TenantProcess {
                     .isPresent();
         }
         return (!kind.isOfDrbdOperator() || tenant.usesDrbdOperator())
+                && around.bugs().watches(kind)
                 && (!isTest || around.world().linstor().isPresent());
     }
 

@@ -40,6 +40,9 @@ public final class Mutants {
     /** Bugs detected by groups with selectors, included resources and DNS names. */
     public static final List<Mutant> OF_NETWORKS = NetworkMutants.all();
 
+    /** Bugs detected by one of the layouts with one replica at each site. */
+    public static final List<Mutant> OF_LAYOUTS = LayoutMutants.all();
+
     /** Bugs detected by the test failover runs. Seeded schedules have no test failovers. */
     public static final List<Mutant> OF_TEST_FAILOVERS = TestFailoverMutants.all();
 
@@ -56,6 +59,7 @@ public final class Mutants {
                             OF_GUARDS,
                             OF_USER_CHANGES,
                             OF_NETWORKS,
+                            OF_LAYOUTS,
                             TaintMutants.all())
                     .flatMap(List::stream)
                     .toList();
