@@ -142,7 +142,7 @@ final class DisklessRules {
 
     /** A promotion needs the consent of every node that a peer is connected to. */
     boolean isVetoed(Replica replica) {
-        return resource.has(Quirk.RELAYS)
+        return resource.relays
                 && (replica.livePeers().anyMatch(Replica::hasDeadLink)
                         || (!resource.has(Quirk.TWO_PRIMARIES)
                                 && farPrimaries(replica).anyMatch(Link::live)));

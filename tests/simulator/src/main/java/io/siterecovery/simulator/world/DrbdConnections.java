@@ -169,7 +169,7 @@ final class DrbdConnections {
     boolean hasQuorum(Replica replica) {
         return !resource.options().majority()
                 || replica.forced
-                || (resource.has(Quirk.RELAYS)
+                || (resource.relays
                         ? DisklessRules.hasQuorum(replica)
                         : replica.hasMajority());
     }
@@ -201,7 +201,7 @@ final class DrbdConnections {
         back.peerOutdated = false;
         link.met = true;
         back.met = true;
-        if (!diskless || !resource.has(Quirk.RELAYS)) {
+        if (!diskless || !resource.relays) {
             a.forced = false;
             b.forced = false;
         }

@@ -47,6 +47,9 @@ public final class DrbdResource {
     /** Whether a VM can use it on a node without a replica. */
     boolean remoteAccess;
 
+    /** Whether diskless nodes connect the sites or run VMs, so that {@link DisklessRules} apply. */
+    boolean relays;
+
     private long generations;
     private String olderStart = "";
 
@@ -446,7 +449,7 @@ public final class DrbdResource {
     }
 
     void touched(Replica replica) {
-        if (has(Quirk.RELAYS)) {
+        if (relays) {
             diskless.settle();
             replicas.forEach(changed);
         }

@@ -13,7 +13,5 @@ public enum Quirk {
     /** A dead link is shown as Connected until DRBD's timeout. */
     NOTICES_LATE,
     /** After a resync from the Primary, two Secondaries may keep blocks marked out of sync. */
-    STALE_BITMAPS,
-    /** Diskless nodes connect the sites or run VMs, so {@link DisklessRules} apply. */
-    RELAYS
+    STALE_BITMAPS
 }

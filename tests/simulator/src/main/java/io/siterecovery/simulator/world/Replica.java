@@ -332,7 +332,7 @@ public final class Replica {
 
     /** Whether its agent sees a majority. A tie-breaker at a third site does not convince it. */
     boolean showsMajority() {
-        return resource.has(Quirk.RELAYS) ? DisklessRules.seesMostDisks(this) : hasMajority();
+        return resource.relays ? DisklessRules.seesMostDisks(this) : hasMajority();
     }
 
     Stream<Link> connected() {

@@ -105,9 +105,7 @@ public final class World {
             resource.breakTies(Layout.THIRD_SITE, ThirdSite.NODE);
         }
         resource.remoteAccess = layout.access().isRemote();
-        if (layout.hasThirdSite() || resource.remoteAccess) {
-            resource.add(Quirk.RELAYS);
-        }
+        resource.relays = layout.hasThirdSite() || resource.remoteAccess;
         quirks.forEach(resource::add);
         resources.put(name, resource);
         return resource;
