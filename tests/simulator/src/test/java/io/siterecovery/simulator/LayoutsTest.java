@@ -67,7 +67,8 @@ class LayoutsTest {
     void a_bug_that_only_this_layout_shows_is_found(String name) {
         Set<FaultKind> faults = RevealingFaults.of(name);
         Outcome found =
-                runUntil(faults, name, done -> done.stream().anyMatch(LayoutsTest::violates)).stream()
+                runUntil(faults, name, done -> done.stream().anyMatch(LayoutsTest::violates))
+                        .stream()
                         .filter(LayoutsTest::violates)
                         .min(Comparator.comparingLong(Outcome::seed))
                         .orElseThrow();
@@ -82,7 +83,9 @@ class LayoutsTest {
                 .allSatisfy(
                         outcome ->
                                 assertThat(outcome.violation())
-                                        .as("bin/simulate --seed %d --faults %s", outcome.seed(), faults)
+                                        .as(
+                                                "bin/simulate --seed %d --faults %s",
+                                                outcome.seed(), faults)
                                         .isEmpty());
         assertThat(results(outcomes)).containsAll(wanted);
     }
@@ -109,7 +112,9 @@ class LayoutsTest {
     private static List<Outcome> run(List<Long> seeds, Set<FaultKind> faults, String mutant) {
         List<Outcome> outcomes = new ArrayList<>();
         Workers.ALL.run(
-                seeds.stream().<Job>map(seed -> new Job.Seeded(seed, faults, mutant, false)).iterator(),
+                seeds.stream()
+                        .<Job>map(seed -> new Job.Seeded(seed, faults, mutant, false))
+                        .iterator(),
                 (_, outcome) -> outcomes.add(outcome));
         assertThat(outcomes).hasSameSizeAs(seeds);
         return outcomes;

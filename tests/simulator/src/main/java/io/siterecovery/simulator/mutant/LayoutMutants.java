@@ -27,7 +27,9 @@ final class LayoutMutants {
                         sound ->
                                 new AlteredEmergencies(
                                         sound,
-                                        r -> AlteredObservations.states(r, LayoutMutants::trusted))),
+                                        r ->
+                                                AlteredObservations.states(
+                                                        r, LayoutMutants::trusted))),
                 Mutant.seeing(
                         "diskless-is-stopped",
                         "a VM counts as stopped if its node has no replica",
@@ -61,19 +63,28 @@ final class LayoutMutants {
 
     private static Observation withoutDisklessWriters(Observation observed) {
         Replication all = observed.replication();
-        if (all.reports().stream().noneMatch(r -> !r.hasDisk() && r.state().role().is(Role.PRIMARY))) {
+        if (all.reports().stream()
+                .noneMatch(r -> !r.hasDisk() && r.state().role().is(Role.PRIMARY))) {
             return observed;
         }
-        Replication disks = with(all, Replication::reports, all.reports().stream().filter(NodeReport::hasDisk).toList());
+        Replication disks =
+                with(
+                        all,
+                        Replication::reports,
+                        all.reports().stream().filter(NodeReport::hasDisk).toList());
         return AlteredObservations.replication(
-                AlteredObservations.nothingLeft(AlteredObservations.stopped(observed, Optional.empty())),
+                AlteredObservations.nothingLeft(
+                        AlteredObservations.stopped(observed, Optional.empty())),
                 _ -> AlteredObservations.states(disks, LayoutMutants::withoutDisklessPeers));
     }
 
     private static DrbdResourceState withoutDisklessPeers(DrbdResourceState state) {
         return state.withPeers(
                 state.peers().stream()
-                        .filter(p -> p.volumes().stream().noneMatch(v -> Boolean.TRUE.equals(v.client())))
+                        .filter(
+                                p ->
+                                        p.volumes().stream()
+                                                .noneMatch(v -> Boolean.TRUE.equals(v.client())))
                         .toList());
     }
 

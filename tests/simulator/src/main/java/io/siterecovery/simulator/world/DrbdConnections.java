@@ -169,9 +169,7 @@ final class DrbdConnections {
     boolean hasQuorum(Replica replica) {
         return !resource.options().majority()
                 || replica.forced
-                || (resource.relays
-                        ? DisklessRules.hasQuorum(replica)
-                        : replica.hasMajority());
+                || (resource.relays ? DisklessRules.hasQuorum(replica) : replica.hasMajority());
     }
 
     private void connect(Link link) {
