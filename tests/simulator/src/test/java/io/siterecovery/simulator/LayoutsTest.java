@@ -72,21 +72,18 @@ class LayoutsTest {
                         .filter(LayoutsTest::violates)
                         .min(Comparator.comparingLong(Outcome::seed))
                         .orElseThrow();
-        assertThat(run(List.of(found.seed()), faults, "")).noneMatch(LayoutsTest::violates);
+        assertThat(run(List.of(found.seed()), faults, "").getFirst().violation()).isEmpty();
     }
 
     private static void reaches(String faults, Situation... situations) {
         List<String> wanted = Stream.of(situations).map(Situation::label).toList();
         List<Outcome> outcomes =
                 runUntil(FaultKind.parse(faults), "", done -> results(done).containsAll(wanted));
-        assertThat(outcomes)
-                .allSatisfy(
-                        outcome ->
-                                assertThat(outcome.violation())
-                                        .as(
-                                                "bin/simulate --seed %d --faults %s",
-                                                outcome.seed(), faults)
-                                        .isEmpty());
+        for (Outcome outcome : outcomes) {
+            assertThat(outcome.violation())
+                    .as("bin/simulate --seed %d --faults %s", outcome.seed(), faults)
+                    .isEmpty();
+        }
         assertThat(results(outcomes)).containsAll(wanted);
     }
 

@@ -79,8 +79,10 @@ final class DisklessRules {
 
     /** Whether a client refuses its peer, whose data is neither older nor newer than its own. */
     static boolean hasOtherData(Link link) {
+        // Without quorum, a disk that has just started is UpToDate before it connects.
+        boolean starts = link.peer.isConsistent() && !link.peer.resource.options().majority();
         return link.owner.client
-                && link.peer.upToDate()
+                && (link.peer.upToDate() || starts)
                 && !link.owner.precedes(link.peer)
                 && !link.peer.precedes(link.owner);
     }
