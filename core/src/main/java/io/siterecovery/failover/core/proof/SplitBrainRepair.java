@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
+import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.ActionOutcome;
@@ -174,9 +175,18 @@ public final class SplitBrainRepair {
                 .filter(
                         replica ->
                                 latest.contains(replica)
-                                        || latest.stream()
-                                                .anyMatch(o -> sees(replica, o, CONNECTED)))
+                                        || latest.stream().anyMatch(o -> follows(replica, o)))
                 .toList();
+    }
+
+    /** A diskless Primary also connects to a disk that has diverged, unless it is UpToDate. */
+    private static boolean follows(NodeReport replica, NodeReport other) {
+        return sees(replica, other, CONNECTED)
+                && (other.hasDisk()
+                        || !other.state().role().is(PRIMARY)
+                        || !replica.hasDisk()
+                        || replica.state().volumes().stream()
+                                .allMatch(v -> v.disk().is(UP_TO_DATE)));
     }
 
     private static boolean isDiscarding(NodeReport replica) {

@@ -148,6 +148,27 @@ class ReprotectionTest {
         assertThat(judge(PENDING)).isInstanceOf(Completed.class);
     }
 
+    /** A diskless Primary stays connected to a disk whose data it does not use. */
+    @Test
+    void a_split_brain_is_found_although_the_loser_is_connected_to_a_diskless_primary() {
+        winner.role = Role.SECONDARY;
+        loser.disk = DiskState.OUTDATED;
+        winner.to("n3").client = true;
+        loser.to("n3").client = true;
+        SampleReplica writer = new SampleReplica(TARGET, "n3", "n1", "n2");
+        writer.disk = DiskState.DISKLESS;
+        writer.role = Role.PRIMARY;
+        diskless.add(writer);
+
+        assertThat(commands())
+                .singleElement()
+                .satisfies(
+                        discard -> {
+                            assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
+                            assertThat(discard.replica().node()).isEqualTo("n1");
+                        });
+    }
+
     private SampleReplica disklessNode(String name, String... peers) {
         SampleReplica node = new SampleReplica(SOURCE, name, peers);
         node.disk = DiskState.DISKLESS;
