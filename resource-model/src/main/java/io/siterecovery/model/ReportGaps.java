@@ -60,7 +60,7 @@ final class ReportGaps {
                                 && step.state() == StepState.SUCCEEDED
                                 && step.child() == null);
         add(
-                "That the source had stopped writing, which the requester or an out-of-service taint confirmed for",
+                "That the source had stopped writing, which the requester confirmed for",
                 step -> "F".equals(step.rule()));
     }
 

@@ -55,7 +55,7 @@ public final class ReportPage {
                     "Q",
                     "Q: DRBD quorum",
                     "F",
-                    "F: confirmed by the requester or an out-of-service taint");
+                    "F: confirmed by the requester");
     private static final Map<String, String> LOSSES =
             Map.of("NoLoss", "none", "Lossy", "writes were lost", "Unknown", "unknown");
 
