@@ -160,8 +160,8 @@ class ProjectionsTest {
                             WatchedKind.NODE,
                             "{spec: {unschedulable: true, taints: [{key: a/b, value: v, effect:"
                                     + " NoSchedule}, {key: c, effect: NoExecute}]}, status: {conditions:"
-                                    + " [{type: Ready, status: Unknown}]}}",
-                            "{ready: false, unschedulable: true, taints: ['a/b=v:NoSchedule',"
+                                    + " [{type: Ready, status: Unknown}], nodeInfo: {bootID: b}}}",
+                            "{bootId: b, ready: false, unschedulable: true, taints: ['a/b=v:NoSchedule',"
                                     + " 'c:NoExecute']}"),
                     new Row(
                             WatchedKind.VOLUME_ATTACHMENT,
