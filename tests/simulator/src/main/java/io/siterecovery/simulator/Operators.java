@@ -206,10 +206,19 @@ final class Operators extends ScheduledActions {
             if (!world.agentsAct(group)
                     || disks.stream().anyMatch(disk -> disk.hasDivergedWithin(active))) {
                 disks.forEach(disk -> repair(disk, active));
-            } else if (disks.stream().anyMatch(DrbdResource::isApart)) {
+            } else if (disks.stream().anyMatch(DrbdResource::isApart) || differs(group, active)) {
                 reprotect(group, active);
             }
         }
+    }
+
+    private boolean differs(Group group, String active) {
+        return world
+                .at(active)
+                .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+                .stream()
+                .flatMap(stored -> stored.at("status", "conditions").valueStream())
+                .anyMatch(condition -> condition.path("reason").asText().equals("ReplicasDiffer"));
     }
 
     /** Does what {@code pgctl reprotect --discard} does, if the group's status asks for it. */
