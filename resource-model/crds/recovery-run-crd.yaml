@@ -195,7 +195,7 @@ spec:
                 - Completed
                 - Failed
               result:
-                description: "Outcome of a finished run. Verified: all groups were recovered, and every step succeeded, including at least one in verify. Unverified: all groups were recovered, but the plan has no verify steps, or a step failed or was skipped. Partial: only some groups were recovered or rolled back. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed."
+                description: "Outcome of a finished run. Verified: all groups were recovered, and every step succeeded, including at least one in verify. Unverified: all groups were recovered, but the plan has no verify steps, or a step failed or was skipped. Partial: only some groups were recovered or rolled back, or a part of the plan could not be resolved. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed."
                 type: string
                 enum:
                 - Verified
@@ -1243,6 +1243,13 @@ spec:
                           message: "a plan's tests run its verify steps: move the probes to spec.verify"
                     required:
                     - stages
+                  unresolved:
+                    description: Problems of an invalid plan. An emergency run goes on without these parts.
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 1024
+                    maxItems: 32
                 required:
                 - digest
                 - resolved
@@ -1358,6 +1365,14 @@ spec:
                       maxLength: 1024
                     dataLossDetail:
                       description: Which writes of the group may be missing.
+                      type: string
+                      maxLength: 1024
+                    epoch:
+                      description: Epoch of the group's ownership on which the run acts.
+                      type: integer
+                      format: int64
+                    overtakenBy:
+                      description: What changed the group's ownership outside the run. The run then leaves the group alone.
                       type: string
                       maxLength: 1024
                   required:
@@ -1493,6 +1508,14 @@ spec:
                       maxLength: 1024
                     dataLossDetail:
                       description: Which writes of the group may be missing.
+                      type: string
+                      maxLength: 1024
+                    epoch:
+                      description: Epoch of the group's ownership on which the run acts.
+                      type: integer
+                      format: int64
+                    overtakenBy:
+                      description: What changed the group's ownership outside the run. The run then leaves the group alone.
                       type: string
                       maxLength: 1024
                   required:

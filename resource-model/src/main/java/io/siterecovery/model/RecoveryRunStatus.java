@@ -21,7 +21,7 @@ public record RecoveryRunStatus(
                         words = {"Completed", "Failed"})
                 @Nullable String state,
         @Schema(
-                        "Outcome of a finished run. Verified: all groups were recovered, and every step succeeded, including at least one in verify. Unverified: all groups were recovered, but the plan has no verify steps, or a step failed or was skipped. Partial: only some groups were recovered or rolled back. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed.")
+                        "Outcome of a finished run. Verified: all groups were recovered, and every step succeeded, including at least one in verify. Unverified: all groups were recovered, but the plan has no verify steps, or a step failed or was skipped. Partial: only some groups were recovered or rolled back, or a part of the plan could not be resolved. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed.")
                 @Nullable Result result,
         @Schema(value = "Human-readable status, including the next step.", maxLength = 32768)
                 @Nullable String message,
@@ -158,7 +158,17 @@ public record RecoveryRunStatus(
                     @Nullable Long generation,
             @Schema(value = "SHA-256 digest of the resolved plan.", maxLength = 80) String digest,
             @Schema("The plan with the groups that it selected, and the steps that apply.")
-                    RecoveryPlanSpec resolved) {}
+                    RecoveryPlanSpec resolved,
+            @Schema(
+                            value =
+                                    "Problems of an invalid plan. An emergency run goes on without these parts.",
+                            maxLength = MAX_STEP_MESSAGE,
+                            maxItems = MAX_WARNINGS)
+                    @Nullable List<String> unresolved) {
+        public Plan(@Nullable Long generation, String digest, RecoveryPlanSpec resolved) {
+            this(generation, digest, resolved, null);
+        }
+    }
 
     /** The progress of a group, or of a step of the plan. */
     public record Step(
@@ -205,7 +215,48 @@ public record RecoveryRunStatus(
             @Schema(
                             value = "Which writes of the group may be missing.",
                             maxLength = MAX_STEP_MESSAGE)
-                    @Nullable String dataLossDetail) {
+                    @Nullable String dataLossDetail,
+            @Schema("Epoch of the group's ownership on which the run acts.") @Nullable Long epoch,
+            @Schema(
+                            value =
+                                    "What changed the group's ownership outside the run. The run then leaves the group alone.",
+                            maxLength = MAX_STEP_MESSAGE)
+                    @Nullable String overtakenBy) {
+        public Step(
+                String name,
+                @Nullable String stage,
+                StepState state,
+                int attempt,
+                @Nullable Boolean paused,
+                @Nullable String child,
+                @Nullable String childUid,
+                @Nullable Instant startedAt,
+                @Nullable Double seconds,
+                @Nullable String dataLoss,
+                @Nullable String message,
+                @Nullable Integer exitCode,
+                @Nullable String rule,
+                @Nullable String overrides,
+                @Nullable String dataLossDetail) {
+            this(
+                    name,
+                    stage,
+                    state,
+                    attempt,
+                    paused,
+                    child,
+                    childUid,
+                    startedAt,
+                    seconds,
+                    dataLoss,
+                    message,
+                    exitCode,
+                    rule,
+                    overrides,
+                    dataLossDetail,
+                    null,
+                    null);
+        }
 
         @JsonIgnore
         public boolean isGroup() {

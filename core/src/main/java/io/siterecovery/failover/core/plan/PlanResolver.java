@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 public final class PlanResolver {
 
     /**
+     * @param plan without the groups and steps that have a problem, so that an emergency can run it
      * @param problems each names a field and its fix; the plan is valid only if there are none
      */
     public record Resolution(RecoveryPlanSpec plan, List<String> problems) {
@@ -45,6 +46,7 @@ public final class PlanResolver {
     private final Set<GroupId> existing;
     private final List<String> problems = new ArrayList<>();
     private final Set<GroupId> placed = new HashSet<>();
+    private int keptSteps;
 
     /** The field that first names each group or step. */
     private final Map<String, String> namedAt = new HashMap<>();
@@ -218,9 +220,15 @@ public final class PlanResolver {
         if (stage.selector() != null) {
             members.addAll(selected(field + ".selector", stage.selector()));
         }
-        members.removeIf(Set.copyOf(placed)::contains);
-        placed.addAll(members);
-        return members.stream().distinct().map(PlanResolver::ref).toList();
+        List<GroupRef> kept = new ArrayList<>();
+        for (GroupId member : members) {
+            if (existing.contains(member)
+                    && placed.add(member)
+                    && placed.size() <= RecoveryPlanSpec.MAX_GROUPS) {
+                kept.add(ref(member));
+            }
+        }
+        return List.copyOf(kept);
     }
 
     private List<GroupId> selected(String field, Selector selector) {
@@ -241,21 +249,30 @@ public final class PlanResolver {
     }
 
     private List<Step> steps(String field, List<Step> steps, Predicate<Step> applies) {
+        List<Step> kept = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
-            check("%s[%d]".formatted(field, i), steps.get(i));
+            Step step = steps.get(i);
+            if (check("%s[%d]".formatted(field, i), step)
+                    && applies.test(step)
+                    && ++keptSteps <= RecoveryPlanSpec.MAX_STEPS) {
+                kept.add(step);
+            }
         }
-        return steps.stream().filter(applies).toList();
+        return List.copyOf(kept);
     }
 
-    private void check(String field, Step step) {
+    /** Returns whether the step can run. */
+    private boolean check(String field, Step step) {
         String earlier = namedAt.putIfAbsent(step.name(), field);
         if (earlier != null) {
             problems.add(
                     "%s.name: %s is already the name of %s. Rename one of them"
                             .formatted(field, step.name(), earlier));
         }
-        if (Stream.of(step.approval(), step.job(), step.http(), step.probe())
-                .allMatch(Objects::isNull)) {
+        boolean hasAction =
+                Stream.of(step.approval(), step.job(), step.http(), step.probe())
+                        .anyMatch(Objects::nonNull);
+        if (!hasAction) {
             problems.add(
                     field
                             + ": the step has no action that this release supports. Set approval, job, http or probe");
@@ -264,6 +281,7 @@ public final class PlanResolver {
                 .filter(site -> inventory.siteOf().apply(site).isEmpty())
                 .forEach(
                         site -> problems.add(inventory.unknownSite(field + ".when.targets", site)));
+        return earlier == null && hasAction;
     }
 
     private void checkLimit(String what, long count, int limit) {

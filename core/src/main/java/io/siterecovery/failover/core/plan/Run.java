@@ -131,6 +131,12 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
         return Objects.requireNonNull(status.plan()).resolved();
     }
 
+    /** The problems of the plan that an emergency run goes on without. */
+    List<String> unresolved() {
+        return Objects.requireNonNullElse(
+                Objects.requireNonNull(status.plan()).unresolved(), List.of());
+    }
+
     public ClusterId source() {
         return new ClusterId(Objects.requireNonNull(status.sourceCluster()));
     }

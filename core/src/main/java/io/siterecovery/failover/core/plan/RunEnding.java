@@ -24,6 +24,19 @@ final class RunEnding {
     static void recovered(RunDraft draft, List<Step> missing) {
         Run run = draft.run;
         String early = draft.failure == null ? "" : draft.failure + "; ";
+        if (missing.isEmpty() && !run.unresolved().isEmpty()) {
+            draft.end(
+                    Phase.FAILED,
+                    Result.PARTIAL,
+                    "%s%s recovered on %s, but a part of the plan could not be resolved: %s"
+                            .formatted(
+                                    early,
+                                    Lists.names(draft.groups())
+                                            + (draft.groups().size() == 1 ? " was" : " were"),
+                                    run.target(),
+                                    Lists.first(run.unresolved(), "; ")));
+            return;
+        }
         if (!missing.isEmpty()) {
             draft.end(
                     Phase.FAILED,

@@ -184,8 +184,12 @@ public final class RunPolicy {
             draft.end(
                     Phase.DRY_RUN_COMPLETED,
                     Result.READY,
-                    "dry run, nothing was changed: all groups are ready to fail over to "
-                            + run.target());
+                    "dry run, nothing was changed: %s ready to fail over to %s"
+                            .formatted(
+                                    run.unresolved().isEmpty()
+                                            ? "all groups are"
+                                            : "the groups that could be resolved are",
+                                    run.target()));
         } else {
             draft.groups().forEach(step -> draft.add(step.name(), step.stage()));
             draft.enter(Phase.PREPARING, "");
@@ -265,6 +269,7 @@ public final class RunPolicy {
         }
         if (draft.failure == null
                 && stages.notRecovered().isEmpty()
+                && run.unresolved().isEmpty()
                 && RunEnding.failedChecks(draft).isEmpty()) {
             draft.rtoSeconds =
                     Math.max(

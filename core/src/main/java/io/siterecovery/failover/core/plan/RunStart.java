@@ -16,6 +16,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +52,7 @@ public final class RunStart {
     private final Observed observed;
     private final Inventory inventory;
     private final RunDraft draft;
+    private final List<String> unresolved = new ArrayList<>();
 
     private RunStart(Run run, Observed observed) {
         this.run = run;
@@ -105,8 +107,16 @@ public final class RunStart {
                 return refuse(
                         "the deployment's groups cannot be listed. To check the sites, run: pgctl status");
             }
+            if (!namesAll) {
+                unresolved.add(
+                        "the deployment's groups could not all be listed. To see them, run: pgctl status");
+            }
         }
-        if (!resolved.problems().isEmpty()) {
+        // A plan never prevents a recovery: an emergency takes the groups that it can resolve.
+        boolean goesOn = run.isEmergency() && plan.isPresent() && resolved.groupCount() > 0;
+        if (goesOn) {
+            unresolved.addAll(resolved.problems());
+        } else if (!resolved.problems().isEmpty()) {
             return refuse(
                     plan.isPresent()
                             ? "RecoveryPlan %s is invalid: %s"
@@ -195,7 +205,15 @@ public final class RunStart {
                 new RecoveryRunStatus.Plan(
                         observed.plan().map(fact -> fact.meta().generation()).orElse(null),
                         digest(plan),
-                        plan);
+                        plan,
+                        unresolved.isEmpty()
+                                ? null
+                                : unresolved.stream()
+                                        .limit(RecoveryRunStatus.MAX_WARNINGS)
+                                        .map(StepEdit::shortened)
+                                        .toList());
+        unresolved.forEach(
+                problem -> draft.warn("the run goes on without a part of its plan: " + problem));
         draft.source = source.name();
         draft.target = target.name();
         List<RecoveryRunSpec.Group> own =

@@ -25,6 +25,8 @@ final class StepEdit {
     @Nullable Integer exitCode;
     @Nullable String rule;
     @Nullable String overrides;
+    @Nullable Long epoch;
+    @Nullable String overtakenBy;
 
     /** A step that has not started. */
     StepEdit(String name, @Nullable String stage) {
@@ -40,6 +42,8 @@ final class StepEdit {
         edit.dataLossDetail = step.dataLossDetail();
         edit.rule = step.rule();
         edit.overrides = step.overrides();
+        edit.epoch = step.epoch();
+        edit.overtakenBy = step.overtakenBy();
         return edit;
     }
 
@@ -72,7 +76,9 @@ final class StepEdit {
                 exitCode,
                 rule,
                 overrides == null ? null : shortened(overrides),
-                dataLossDetail == null ? null : shortened(dataLossDetail));
+                dataLossDetail == null ? null : shortened(dataLossDetail),
+                epoch,
+                overtakenBy);
     }
 
     static String shortened(String text) {

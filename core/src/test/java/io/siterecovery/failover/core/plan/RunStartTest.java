@@ -66,6 +66,52 @@ class RunStartTest extends RunScene {
     }
 
     @Test
+    void an_emergency_recovers_what_an_invalid_plan_resolves_and_names_the_rest() {
+        stages = DATA.replace("db", "deleted") + "}," + FRONT;
+        start("'type':'emergency'");
+        end(WEB, "Completed");
+
+        assertThat(progress()).isEqualTo("Failed Partial: Succeeded");
+        assertThat(run.status().message())
+                .startsWith("shop/web was recovered on west, but a part of the plan")
+                .contains("no ProtectionGroup shop/deleted");
+        assertThat(run.status().rtoSeconds()).isNull();
+    }
+
+    @Test
+    void an_emergency_leaves_out_invalid_steps_and_the_groups_over_the_limit() {
+        stages = DATA + APPROVAL + APPROVAL.replace("after", "before") + "}," + FRONT;
+        IntStream.range(0, 256)
+                .forEach(i -> inventory.add(group("shop/g" + i, Map.of("tier", "web"), 3)));
+        start("'type':'emergency'");
+
+        assertThat(run.groups()).hasSize(256);
+        assertThat(run.plan().steps()).hasSize(1);
+        assertThat(run.unresolved()).hasSize(2);
+    }
+
+    @Test
+    void an_emergency_without_any_group_is_refused() {
+        stages = FRONT.replace("tier", "tear");
+
+        assertRefused(
+                newRun("run", "'plan':'shop','type':'emergency'"), "no ProtectionGroup matches");
+    }
+
+    @Test
+    void an_emergency_says_that_its_selectors_saw_only_some_groups() {
+        listed = false;
+        now = NOW.plus(RunStart.LIST_TIMEOUT);
+        start("'type':'emergency'");
+        end(DB, "Completed");
+        end(WEB, "Completed");
+
+        assertThat(run.status().message())
+                .contains("could not all be listed")
+                .doesNotContain("all groups");
+    }
+
+    @Test
     void an_invalid_request_is_refused() {
         assertRefused(
                 newRun("run", "'plan':'other'"),
