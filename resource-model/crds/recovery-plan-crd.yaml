@@ -1205,4 +1205,63 @@ spec:
                 required:
                 - until
                 - steps
+              siteRecovery:
+                description: The plan's part in the recovery of a whole site.
+                type: object
+                properties:
+                  stages:
+                    description: "The groups that follow this plan, by stage in start order. A group in several plans follows the one with the most groups, or else the first by name."
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name:
+                          description: Name of the stage.
+                          type: string
+                          maxLength: 63
+                        groups:
+                          description: "Its groups, as <namespace>/<name>."
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 317
+                          maxItems: 256
+                      required:
+                      - name
+                      - groups
+                    maxItems: 16
+                  approvals:
+                    description: "The approvals that a run waits for, by its type and target."
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        step:
+                          description: Name of the step.
+                          type: string
+                          maxLength: 63
+                        type:
+                          description: Type of run.
+                          type: string
+                          maxLength: 16
+                        targetCluster:
+                          description: Name of the run's target cluster.
+                          type: string
+                          maxLength: 253
+                        users:
+                          description: Users who may approve.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 256
+                          maxItems: 16
+                      required:
+                      - step
+                      - type
+                      - targetCluster
+                      - users
+                    maxItems: 256
+                required:
+                - stages
+                - approvals
     storage: true

@@ -124,7 +124,7 @@ spec:
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 maxLength: 63
               groups:
-                description: "Instead of a plan, fails over these groups at once and independently. None waits for another, or is rolled back with it."
+                description: "Groups to recover. Without plan, each group follows the plan in its own entry, and the others fail over at once and independently. With plan, the run includes only these of the plan's groups."
                 type: array
                 items:
                   type: object
@@ -142,6 +142,11 @@ spec:
                     force:
                       description: Sets force on this group's Failover. It lapses like spec.force.
                       type: boolean
+                    plan:
+                      description: "RecoveryPlan that recovers this group, in a run of its own. If that run is refused or lacks the group, the group fails over without it. Ignored if spec.plan is set."
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      maxLength: 253
                   required:
                   - namespace
                   - name
@@ -150,17 +155,20 @@ spec:
               partial:
                 description: "With groups: recovers the VMs that can start, even if others of their group cannot."
                 type: boolean
+              unattended:
+                description: "Set to true so that the run never waits for a person. It skips approvals, goes on where a failure would pause it, and records both. Runs that it has already created for plans are not affected."
+                type: boolean
             required:
             - targetCluster
             x-kubernetes-validations:
-            - rule: "[has(self.plan), has(self.allGroups), has(self.groups)].filter(one, one).size() == 1"
-              message: "set exactly one of plan, allGroups and groups"
+            - rule: has(self.allGroups) != (has(self.plan) || has(self.groups))
+              message: "set exactly one of plan, allGroups and groups, or both plan and groups"
             - rule: "has(self.groups) ? self.type != 'test' : !has(self.partial)"
               message: "partial requires groups, and a test requires plan or allGroups"
             - rule: '!self.force || self.type == ''emergency'''
               message: "force applies only to emergencies: remove it, or set type: emergency"
             - rule: has(self.plan) == has(oldSelf.plan) && has(self.reason) == has(oldSelf.reason) && (!has(self.plan) || self.plan == oldSelf.plan) && (!has(self.reason) || self.reason == oldSelf.reason) && (!has(self.allGroups) || !has(oldSelf.allGroups) || self.allGroups == oldSelf.allGroups) && has(self.testNamespace) == has(oldSelf.testNamespace) && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace) && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups) && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial) && self.type == oldSelf.type && self.targetCluster == oldSelf.targetCluster && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun
-              message: "only cancel and release can be changed: create a new RecoveryRun"
+              message: "only cancel, release and unattended can be changed: create a new RecoveryRun"
             - rule: self.cancel || !oldSelf.cancel
               message: "cancel cannot be unset: create a new RecoveryRun"
             - rule: '!has(self.testNamespace) || self.type == ''test'''

@@ -1,5 +1,6 @@
 package io.siterecovery.model;
 
+import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Schema;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,9 @@ public record RecoveryPlanStatus(
                 @Nullable Forecast forecast,
         @Schema("Time when the latest successful test finished.") @Nullable Instant lastTestedAt,
         @Schema("Durations from completed runs, kept here because runs can be deleted.")
-                @Nullable History history) {
+                @Nullable History history,
+        @Schema("The plan's part in the recovery of a whole site.")
+                @Nullable SiteRecovery siteRecovery) {
 
     public static final String MEETS_OBJECTIVE = "MeetsObjective";
 
@@ -30,6 +33,51 @@ public record RecoveryPlanStatus(
     public static final int MAX_SAMPLES = 20;
 
     static final int MAX_ITEMS = RecoveryPlanSpec.MAX_GROUPS + RecoveryPlanSpec.MAX_STEPS;
+
+    public RecoveryPlanStatus(
+            @Nullable Long observedGeneration,
+            @Nullable Integer groupCount,
+            @Nullable List<Condition> conditions,
+            @Nullable Forecast forecast,
+            @Nullable Instant lastTestedAt,
+            @Nullable History history) {
+        this(observedGeneration, groupCount, conditions, forecast, lastTestedAt, history, null);
+    }
+
+    public RecoveryPlanStatus with(SiteRecovery part) {
+        return new RecoveryPlanStatus(
+                observedGeneration, groupCount, conditions, forecast, lastTestedAt, history, part);
+    }
+
+    public record SiteRecovery(
+            @Schema(
+                            value =
+                                    "The groups that follow this plan, by stage in start order. A group in several plans follows the one with the most groups, or else the first by name.",
+                            maxItems = RecoveryPlanSpec.MAX_STAGES)
+                    List<Stage> stages,
+            @Schema(
+                            value = "The approvals that a run waits for, by its type and target.",
+                            maxItems = 4 * RecoveryPlanSpec.MAX_STEPS)
+                    List<Approval> approvals) {
+
+        public record Stage(
+                @Schema(value = "Name of the stage.", maxLength = Names.LABEL_LENGTH) String name,
+                @Schema(
+                                value = "Its groups, as <namespace>/<name>.",
+                                maxLength = Names.QUALIFIED_LENGTH,
+                                maxItems = RecoveryPlanSpec.MAX_GROUPS)
+                        List<String> groups) {}
+
+        public record Approval(
+                @Schema(value = "Name of the step.", maxLength = Names.LABEL_LENGTH) String step,
+                @Schema(value = "Type of run.", maxLength = 16) String type,
+                @Schema(
+                                value = "Name of the run's target cluster.",
+                                maxLength = Names.SUBDOMAIN_LENGTH)
+                        String targetCluster,
+                @Schema(value = "Users who may approve.", maxLength = 256, maxItems = 16)
+                        List<String> users) {}
+    }
 
     public record Forecast(
             @Schema("Median duration, in seconds.") long p50Seconds,

@@ -6,11 +6,13 @@ import io.siterecovery.model.crd.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request to carry out a plan once. Only {@code cancel} and {@code release} can change. */
+/**
+ * A request to carry out a plan once. Only {@code cancel}, {@code release} and {@code unattended}
+ * can change.
+ */
 @Rule(
-        value =
-                "[has(self.plan), has(self.allGroups), has(self.groups)].filter(one, one).size() == 1",
-        message = "set exactly one of plan, allGroups and groups")
+        value = "has(self.allGroups) != (has(self.plan) || has(self.groups))",
+        message = "set exactly one of plan, allGroups and groups, or both plan and groups")
 @Rule(
         value = "has(self.groups) ? self.type != 'test' : !has(self.partial)",
         message = "partial requires groups, and a test requires plan or allGroups")
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
                         + " && self.type == oldSelf.type"
                         + " && self.targetCluster == oldSelf.targetCluster"
                         + " && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun",
-        message = "only cancel and release can be changed: create a new RecoveryRun")
+        message = "only cancel, release and unattended can be changed: create a new RecoveryRun")
 @Rule(
         value = "self.cancel || !oldSelf.cancel",
         message = "cancel cannot be unset: create a new RecoveryRun")
@@ -93,17 +95,57 @@ public record RecoveryRunSpec(
                 @Nullable String testNamespace,
         @Schema(
                         value =
-                                "Instead of a plan, fails over these groups at once and independently. None waits for another, or is rolled back with it.",
+                                "Groups to recover. Without plan, each group follows the plan in its own entry, and the others fail over at once and independently. With plan, the run includes only these of the plan's groups.",
                         minItems = 1,
                         maxItems = RecoveryPlanSpec.MAX_GROUPS)
                 @Nullable List<Group> groups,
         @Schema(
                         "With groups: recovers the VMs that can start, even if others of their group cannot.")
-                @Nullable Boolean partial) {
+                @Nullable Boolean partial,
+        @Schema(
+                        "Set to true so that the run never waits for a person. It skips approvals, goes on where a failure would pause it, and records both. Runs that it has already created for plans are not affected.")
+                @Nullable Boolean unattended) {
 
     public static final String PLANNED = "planned";
     public static final String EMERGENCY = "emergency";
     public static final String TEST = "test";
+
+    private static final int MAX_STEP_NAME = 256;
+
+    public RecoveryRunSpec(
+            @Nullable String plan,
+            @Nullable AllGroups allGroups,
+            @Nullable String type,
+            String targetCluster,
+            @Nullable Boolean force,
+            @Nullable String reason,
+            @Nullable Boolean dryRun,
+            @Nullable Boolean cancel,
+            @Nullable Boolean release,
+            @Nullable String testNamespace,
+            @Nullable List<Group> groups,
+            @Nullable Boolean partial) {
+        this(
+                plan,
+                allGroups,
+                type,
+                targetCluster,
+                force,
+                reason,
+                dryRun,
+                cancel,
+                release,
+                testNamespace,
+                groups,
+                partial,
+                null);
+    }
+
+    /** The name of the step in which a run with {@code groups} records the run of one plan. */
+    public static String stepOfPlan(String plan) {
+        String name = "Plan " + plan;
+        return name.substring(0, Math.min(name.length(), MAX_STEP_NAME));
+    }
 
     public record AllGroups(
             @Schema(
@@ -124,5 +166,16 @@ public record RecoveryRunSpec(
                             maxLength = Names.OWN_NAME_LENGTH)
                     String name,
             @Schema("Sets force on this group's Failover. It lapses like spec.force.")
-                    @Nullable Boolean force) {}
+                    @Nullable Boolean force,
+            @Schema(
+                            value =
+                                    "RecoveryPlan that recovers this group, in a run of its own. If that run is refused or lacks the group, the group fails over without it. Ignored if spec.plan is set.",
+                            pattern = Names.SUBDOMAIN,
+                            maxLength = Names.SUBDOMAIN_LENGTH)
+                    @Nullable String plan) {
+
+        public Group(String namespace, String name, @Nullable Boolean force) {
+            this(namespace, name, force, null);
+        }
+    }
 }

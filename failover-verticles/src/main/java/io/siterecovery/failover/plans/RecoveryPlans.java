@@ -5,6 +5,7 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.plan.Inventory;
+import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.PlanReadiness;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -35,6 +36,9 @@ public final class RecoveryPlans implements Capability {
     private final ReconcileQueue<String> queue;
     private TenantExecutor.@Nullable Timer timer;
 
+    /** Shared by the plans of one pass, because it resolves all of them. */
+    private @Nullable PlanAssignment assignment;
+
     public RecoveryPlans(DeploymentServices services) {
         this.runtime = services.runtime();
         this.objects = new PlanObjects(services);
@@ -49,6 +53,9 @@ public final class RecoveryPlans implements Capability {
         for (Change change : batch.changes()) {
             if (change instanceof Change.Resource plan && plan.is(ResourceKind.RECOVERY_PLAN)) {
                 queue.enqueue(plan.object().name());
+                // Another plan may gain or lose groups.
+                assignment = null;
+                groupsChanged = true;
             } else if (change instanceof Change.Resource run && run.is(ResourceKind.RECOVERY_RUN)) {
                 objects.cached(ResourceKind.RECOVERY_RUN, run.object().name())
                         .filter(RecoveryPlans::isMeasurement)
@@ -69,6 +76,7 @@ public final class RecoveryPlans implements Capability {
 
     private void enqueueAll() {
         timer = null;
+        assignment = null;
         objects.cached(ResourceKind.RECOVERY_PLAN).keySet().forEach(queue::enqueue);
     }
 
@@ -90,17 +98,22 @@ public final class RecoveryPlans implements Capability {
         if (!inventory.complete()) {
             return observer.nextInventory(now);
         }
+        if (assignment == null) {
+            assignment = observer.assignment(inventory);
+        }
+        RecoveryPlanStatus.SiteRecovery part = assignment.describe(name);
         RecoveryPlanStatus before =
                 ResourceJson.read("status", plan.status(), RecoveryPlanStatus.class);
         RecoveryPlanStatus status =
                 PlanReadiness.of(
-                        ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class),
-                        plan.meta().generation(),
-                        before,
-                        inventory,
-                        newRuns(name, before),
-                        hooks.of(name, plan, now),
-                        now);
+                                ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class),
+                                plan.meta().generation(),
+                                before,
+                                inventory,
+                                newRuns(name, before),
+                                hooks.of(name, plan, now),
+                                now)
+                        .with(part);
         if (!status.equals(before)) {
             objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
         }

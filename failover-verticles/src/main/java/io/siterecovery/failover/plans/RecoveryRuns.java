@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunStart;
+import io.siterecovery.failover.core.plan.SitePolicy;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.ChangeWindow;
@@ -256,12 +257,12 @@ public final class RecoveryRuns implements Capability {
                 effects.computeIfAbsent(
                         run.meta().uid(),
                         _ -> new RunEffects(services, () -> queue.enqueue(run.name())));
-        outcomes.readRoom(run);
         confirmAbsences(run);
-        Map<String, HookState> jobs = hooks.read(run);
-        Instant now = runtime.now();
         RunDecision decision =
-                services.decisions().run(run, observer.observe(run, answers, jobs, outcomes, now));
+                run.isSiteRecovery()
+                        ? decideSite(run, answers, outcomes)
+                        : decidePlan(run, answers, outcomes);
+        Instant now = runtime.now();
         if (!decision.next().equals(run.status())) {
             store(run, fact, decision.next(), now);
         }
@@ -277,6 +278,35 @@ public final class RecoveryRuns implements Capability {
         return run.with(decision.next()).runningHooks().isEmpty()
                 ? observer.nextInventory(now).or(() -> Optional.of(now.plus(Attendance.INTERVAL)))
                 : Optional.of(now.plus(HOOK_INTERVAL));
+    }
+
+    private RunDecision decidePlan(Run run, List<Answer> answers, RunEffects outcomes) {
+        outcomes.readRoom(run);
+        Map<String, HookState> jobs = hooks.read(run);
+        return services.decisions()
+                .run(run, observer.observe(run, answers, jobs, outcomes, runtime.now()));
+    }
+
+    private RunDecision decideSite(Run run, List<Answer> answers, RunEffects outcomes) {
+        run.steps().stream()
+                .filter(
+                        step ->
+                                !step.isGroup()
+                                        && step.seconds() == null
+                                        && step.childUid() != null)
+                .map(step -> Objects.requireNonNull(step.child()))
+                .filter(child -> objects.cached(RUN, child).isEmpty())
+                .forEach(child -> objects.read(RUN, child));
+        Map<String, Optional<Run>> children = new HashMap<>();
+        return SitePolicy.decide(
+                run,
+                observer.observe(run, answers, Map.of(), outcomes, runtime.now()),
+                child ->
+                        children.computeIfAbsent(
+                                child,
+                                name ->
+                                        objects.cached(RUN, name)
+                                                .map(found -> Run.of(name, found))));
     }
 
     /** Only the API server can tell a deleted child from one that the view lacks. */

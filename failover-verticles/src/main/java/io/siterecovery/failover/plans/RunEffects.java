@@ -78,6 +78,10 @@ final class RunEffects {
                     objects.set(ResourceKind.FAILOVER, name, uid, "hold", false);
             case RunEffect.CancelFailover(var name, var uid) ->
                     objects.set(ResourceKind.FAILOVER, name, uid, "cancel", true);
+            case RunEffect.CreateRun(var name, var spec, var annotations) ->
+                    create(ResourceKind.RECOVERY_RUN, name, spec, annotations);
+            case RunEffect.CancelRun(var name, var uid) ->
+                    objects.set(ResourceKind.RECOVERY_RUN, name, uid, "cancel", true);
             case RunEffect.CreateTest(var name, var spec) ->
                     create(
                             ResourceKind.TEST_FAILOVER,

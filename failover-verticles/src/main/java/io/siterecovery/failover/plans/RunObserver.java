@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.Inventory;
+import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunObservation;
 import io.siterecovery.failover.core.plan.RunObservation.Answer;
@@ -24,9 +25,12 @@ import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,6 +61,18 @@ final class RunObserver {
                 views.absenceCounts(now),
                 views.sites(),
                 name -> services.tenant().siteOf(name).map(ClusterId::new));
+    }
+
+    PlanAssignment assignment(Inventory inventory) {
+        Map<String, RecoveryPlanSpec> plans = new HashMap<>();
+        objects.cached(ResourceKind.RECOVERY_PLAN)
+                .forEach(
+                        (name, plan) ->
+                                plans.put(
+                                        name,
+                                        ResourceJson.read(
+                                                "spec", plan.spec(), RecoveryPlanSpec.class)));
+        return new PlanAssignment(plans, inventory);
     }
 
     /** When the inventory becomes complete without a new fact: a site is confirmed unreachable. */

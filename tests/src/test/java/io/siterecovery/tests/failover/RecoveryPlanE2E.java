@@ -187,7 +187,7 @@ class RecoveryPlanE2E {
                                 .text())
                 .contains("set exactly one of plan, allGroups and groups");
         assertThat(runs.patch("typo", "\"plan\":\"shop\"").text())
-                .contains("only cancel and release can be changed");
+                .contains("only cancel, release and unattended can be changed");
         assertThat(ownerships()).isEqualTo(ownerships);
         assertThat(server.calls).isEmpty();
     }

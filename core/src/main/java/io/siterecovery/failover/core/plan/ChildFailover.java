@@ -3,15 +3,49 @@ package io.siterecovery.failover.core.plan;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.RecoveryRunStatus.Force;
+import io.siterecovery.model.RecoveryRunStatus.Step;
+import io.siterecovery.model.RecoveryRunStatus.StepState;
 import io.siterecovery.model.ResourceJson;
+import java.util.Objects;
 import java.util.Optional;
 
 /** What a run reads from one of its Failovers. */
 public record ChildFailover(CustomResourceFact fact) {
+
+    /**
+     * An attempt that is rolled back before its Failover exists still gets one, already cancelled.
+     * It takes the name, so that a paused instance cannot stop the group after the run has ended.
+     */
+    static RunEffect create(RunDraft draft, Step step, boolean hold) {
+        Run run = draft.run;
+        GroupId group = GroupId.parse(step.name());
+        String reason =
+                "RecoveryRun "
+                        + run.name()
+                        + (run.spec().reason() == null ? "" : ": " + run.spec().reason());
+        FailoverSpec spec =
+                new FailoverSpec(
+                        group.name(),
+                        group.namespace(),
+                        run.target().name(),
+                        run.type(),
+                        run.isForced(group) && draft.force != Force.LAPSED,
+                        reason,
+                        step.attempt() == 0,
+                        step.state() == StepState.ROLLING_BACK,
+                        Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null,
+                        null,
+                        hold ? true : null);
+        return new RunEffect.CreateFailover(
+                Objects.requireNonNull(step.child()), spec, run.childAnnotations());
+    }
 
     String uid() {
         return fact.meta().uid();

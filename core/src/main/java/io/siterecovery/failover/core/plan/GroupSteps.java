@@ -1,22 +1,16 @@
 package io.siterecovery.failover.core.plan;
 
-import io.siterecovery.failover.core.failover.Limits;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
-import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
-import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Moves the groups of a run, each with one Failover per attempt. The methods that take a stage
@@ -97,10 +91,7 @@ final class GroupSteps implements StageSteps {
         if (isHolding(step)) {
             draft.abort("%s: %s".formatted(step.name(), why));
         }
-        draft.fail(
-                step,
-                draft.committedAt != null && !run.isIndependent() && pausesOnFailure(step),
-                why);
+        draft.fail(step, draft.committedAt != null && pausesOnFailure(step), why);
     }
 
     /** After {@code force} has lapsed, the run waits so that a user can confirm it again. */
@@ -155,7 +146,7 @@ final class GroupSteps implements StageSteps {
     private void recover(Step step) {
         if (draft.failure != null && !group(step).runsAt(run.target())) {
             draft.skip(step, "the run ended early");
-        } else if (draft.failure != null || run.isIndependent() || !group(step).busy()) {
+        } else if (draft.failure != null || !group(step).busy()) {
             // A busy group would refuse the Failover. The other one may be recovering it.
             startUnlessRecovered(step, step.attempt() + 1);
         }
@@ -236,7 +227,7 @@ final class GroupSteps implements StageSteps {
         String name = Objects.requireNonNull(step.child());
         ChildFailover child = child(step).orElse(null);
         if (child == null) {
-            return Optional.of(new RunEffect.CreateFailover(name, spec(step), annotations()));
+            return Optional.of(ChildFailover.create(draft, step, isHolding(step)));
         }
         if (step.state() == StepState.ROLLING_BACK && !child.isCancelled()) {
             return Optional.of(new RunEffect.CancelFailover(name, child.uid()));
@@ -244,50 +235,6 @@ final class GroupSteps implements StageSteps {
         return step.state() == StepState.RUNNING && draft.committedAt != null && child.hasHold()
                 ? Optional.of(new RunEffect.ReleaseFailover(name, child.uid()))
                 : Optional.empty();
-    }
-
-    /**
-     * An attempt that is rolled back before its Failover exists still gets one, already cancelled.
-     * It takes the name, so that a paused instance cannot stop the group after the run has ended.
-     */
-    private FailoverSpec spec(Step step) {
-        GroupId group = GroupId.parse(step.name());
-        String reason =
-                "RecoveryRun "
-                        + run.name()
-                        + (run.spec().reason() == null ? "" : ": " + run.spec().reason());
-        return new FailoverSpec(
-                group.name(),
-                group.namespace(),
-                run.target().name(),
-                run.type(),
-                isForced(group) && draft.force != Force.LAPSED,
-                reason,
-                step.attempt() == CHECK,
-                step.state() == StepState.ROLLING_BACK,
-                Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null,
-                null,
-                isHolding(step) ? true : null);
-    }
-
-    private boolean isForced(GroupId group) {
-        return Boolean.TRUE.equals(run.spec().force())
-                || (run.spec().groups() != null
-                        && run.spec()
-                                .groups()
-                                .contains(
-                                        new RecoveryRunSpec.Group(
-                                                group.namespace(), group.name(), true)));
-    }
-
-    /** The Failovers inherit the run's timeouts. */
-    private Map<String, String> annotations() {
-        Map<String, String> annotations = new TreeMap<>(run.meta().annotations());
-        annotations
-                .keySet()
-                .retainAll(Limits.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
-        annotations.put(ApiGroups.RUN_UID, run.meta().uid());
-        return annotations;
     }
 
     private boolean isHolding(Step step) {

@@ -33,9 +33,8 @@ record ReachableStep(RunDraft draft, RunObservation observed) {
      * step.
      */
     boolean run() {
-        if (draft.run.isTest()
-                || draft.run.isIndependent()
-                || draft.find(NAME).filter(RunDraft::isDone).isPresent()) {
+        if (draft.run.isTest() || draft.find(NAME).filter(RunDraft::isDone).isPresent()) {
+
             return true;
         }
         Map<String, Reachability> groups = groups();

@@ -37,7 +37,7 @@ final class RoomSteps {
                 draft.warn("a run would suspend " + Lists.first(placed.suspend(), ", "));
             }
         }
-        return draft.suspended != null || run.isIndependent();
+        return draft.suspended != null;
     }
 
     private void lacks(String what) {

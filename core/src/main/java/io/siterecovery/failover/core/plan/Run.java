@@ -2,20 +2,27 @@ package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.failover.Limits;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A RecoveryRun as it is stored. */
 public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRunStatus status) {
+
+    private static final int MAX_PREFIX = 200;
 
     public static Run of(String name, CustomResourceFact fact) {
         return new Run(
@@ -41,9 +48,59 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
         return type().equals(RecoveryRunSpec.TEST);
     }
 
-    /** Whether its groups fail over independently, like plain Failovers. */
-    public boolean isIndependent() {
-        return spec.groups() != null;
+    /** Whether it lists groups instead of naming a plan. {@link SitePolicy} decides such a run. */
+    public boolean isSiteRecovery() {
+        return spec.groups() != null && spec.plan() == null;
+    }
+
+    boolean isUnattended() {
+        return Boolean.TRUE.equals(spec.unattended());
+    }
+
+    /** The entries of {@code spec.groups}; of several for one group, the first. */
+    List<RecoveryRunSpec.Group> listed() {
+        Set<GroupId> seen = new HashSet<>();
+        return Objects.requireNonNullElse(spec.groups(), List.<RecoveryRunSpec.Group>of()).stream()
+                .filter(group -> seen.add(idOf(group)))
+                .toList();
+    }
+
+    static GroupId idOf(RecoveryRunSpec.Group group) {
+        return new GroupId(group.namespace(), group.name());
+    }
+
+    /** The plans that a site recovery follows. Each takes one of its steps. */
+    List<String> plans() {
+        return listed().stream()
+                .filter(_ -> isSiteRecovery())
+                .flatMap(group -> Stream.ofNullable(group.plan()))
+                .distinct()
+                .limit(RecoveryPlanSpec.MAX_STEPS)
+                .toList();
+    }
+
+    boolean isForced(GroupId group) {
+        return Boolean.TRUE.equals(spec.force())
+                || listed().stream()
+                        .anyMatch(
+                                own -> idOf(own).equals(group) && Boolean.TRUE.equals(own.force()));
+    }
+
+    /** What a run creates inherits its timeouts and its requester. */
+    Map<String, String> childAnnotations() {
+        Map<String, String> annotations = new TreeMap<>(meta.annotations());
+        annotations
+                .keySet()
+                .retainAll(Limits.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
+        annotations.put(ApiGroups.RUN_UID, meta.uid());
+        return annotations;
+    }
+
+    /** The name of the run in which a site recovery follows a plan. Users have to type it. */
+    String childRunName(String plan) {
+        String prefix =
+                plan.length() <= MAX_PREFIX ? plan : "plan" + CopyNames.apart(plan).suffix();
+        return "%s-%.8s".formatted(prefix, meta.uid().replace("-", ""));
     }
 
     public String testNamespace() {
@@ -74,7 +131,7 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
 
     /** Whether the next decision needs the target's capacity. */
     public boolean needsRoom() {
-        return status.suspended() == null && !isIndependent();
+        return status.suspended() == null;
     }
 
     /** The site of each hook that is running, by its Job. */
@@ -82,6 +139,7 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
         Map<String, ClusterId> jobs = new TreeMap<>();
         for (RecoveryRunStatus.Step step : steps()) {
             if (!step.isGroup()
+                    && !isSiteRecovery()
                     && !ReachableStep.is(step)
                     && step.state() == RecoveryRunStatus.StepState.RUNNING) {
                 jobs.put(Objects.requireNonNull(step.child()), siteOf(step.name()));

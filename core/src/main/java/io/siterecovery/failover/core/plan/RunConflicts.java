@@ -14,12 +14,16 @@ final class RunConflicts {
     private static final Comparator<Run> OLDEST_FIRST =
             Comparator.comparing((Run run) -> run.meta().createdAt()).thenComparing(Run::name);
 
-    /** Why a run that is still being checked must not go on. */
+    /**
+     * Why a run that is still being checked must not go on. A site recovery reserves no group: the
+     * runs of its plans do, and its Failovers take their locks.
+     */
     static Optional<String> refusal(Run run, List<Run> others) {
         return others.stream()
                 .filter(
                         other ->
-                                !run.isIndependent() && other.status().phase() != Phase.CLEANING_UP)
+                                !other.isSiteRecovery()
+                                        && other.status().phase() != Phase.CLEANING_UP)
                 .filter(other -> !other.isDryRun() && (other.isEmergency() || !run.isEmergency()))
                 .filter(
                         other ->
@@ -43,7 +47,6 @@ final class RunConflicts {
                         other ->
                                 !run.isEmergency()
                                         && !run.isDryRun()
-                                        && !run.isIndependent()
                                         && other.isEmergency()
                                         && other.status().committedAt() != null
                                         && !shared(run, other).isEmpty())

@@ -136,6 +136,20 @@ final class RunDraft {
         message = text;
     }
 
+    /**
+     * {@code force} confirms that a lost site is off. That is no longer known once it is back. A
+     * new instance may first read that the site was reachable before the run, which does not count.
+     */
+    void trackForce(RunObservation.Source site) {
+        if (force == Force.CONFIRMED && site instanceof RunObservation.Source.Unreachable) {
+            force = Force.SOURCE_UNREACHABLE;
+        } else if (force == Force.SOURCE_UNREACHABLE
+                && site instanceof RunObservation.Source.Reachable(var since)
+                && since.isAfter(Objects.requireNonNull(run.status().startedAt()))) {
+            force = Force.LAPSED;
+        }
+    }
+
     /** Makes the run end early. The first cause is kept. */
     void abort(String why) {
         failure = Objects.requireNonNullElse(failure, why);
@@ -205,6 +219,14 @@ final class RunDraft {
         StepEdit edit = StepEdit.of(step(step.name()));
         change.accept(edit);
         steps.put(step.name(), edit.step());
+    }
+
+    /** Takes over the progress of a step from another run, where any decision about it is made. */
+    void copy(Step theirs) {
+        steps.put(theirs.name(), theirs);
+        if (theirs.awaitsDecision()) {
+            edit(theirs, edit -> edit.paused = false);
+        }
     }
 
     /** Makes the step start again when its turn comes, with the next attempt. */

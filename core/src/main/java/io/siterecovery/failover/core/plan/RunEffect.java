@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.plan;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.TestFailoverSpec;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,11 @@ public sealed interface RunEffect {
     record ReleaseFailover(String name, String uid) implements RunEffect {}
 
     record CancelFailover(String name, String uid) implements RunEffect {}
+
+    record CreateRun(String name, RecoveryRunSpec spec, Map<String, String> annotations)
+            implements RunEffect {}
+
+    record CancelRun(String name, String uid) implements RunEffect {}
 
     record CreateTest(String name, TestFailoverSpec spec) implements RunEffect {}
 

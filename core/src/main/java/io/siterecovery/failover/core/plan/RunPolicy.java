@@ -3,7 +3,6 @@ package io.siterecovery.failover.core.plan;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.model.RecoveryDecisionStatus;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
-import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
@@ -53,7 +52,7 @@ public final class RunPolicy {
     }
 
     private RunDecision decide() {
-        trackForce();
+        draft.trackForce(observed.source());
         Attendance.check(draft);
         Map<String, RecoveryDecisionStatus> answered = new LinkedHashMap<>();
         observed.answers().forEach(answer -> answered.put(answer.name(), answers.apply(answer)));
@@ -79,7 +78,7 @@ public final class RunPolicy {
         do {
             before = draft.phase();
             advance();
-        } while (draft.phase() != before);
+        } while (Unattended.skipWaits(draft) || draft.phase() != before);
         List<RunEffect> effects =
                 Stream.of(stages.effects(), actions.effects(), draft.batches())
                         .flatMap(List::stream)
@@ -114,20 +113,6 @@ public final class RunPolicy {
     }
 
     /**
-     * {@code force} confirms that a lost site is off. That is no longer known once it is back. A
-     * new instance may first read that the site was reachable before the run, which does not count.
-     */
-    private void trackForce() {
-        if (draft.force == Force.CONFIRMED && observed.source() instanceof Source.Unreachable) {
-            draft.force = Force.SOURCE_UNREACHABLE;
-        } else if (draft.force == Force.SOURCE_UNREACHABLE
-                && observed.source() instanceof Source.Reachable(var since)
-                && since.isAfter(Objects.requireNonNull(run.status().startedAt()))) {
-            draft.force = Force.LAPSED;
-        }
-    }
-
-    /**
      * A group that is released would refuse the emergency's Failover; one that is held gives way.
      */
     private void giveWay(Run emergency) {
@@ -145,7 +130,7 @@ public final class RunPolicy {
         RunConflicts.refusal(run, observed.otherRuns()).ifPresent(draft::abort);
         if (draft.failure != null) {
             draft.refuse(draft.failure);
-        } else if ((run.isEmergency() || run.isIndependent()) && !run.isDryRun()) {
+        } else if (run.isEmergency() && !run.isDryRun()) {
             draft.outageSince =
                     observed.source() instanceof Source.Unreachable(var since) ? since : draft.now;
             commit();
@@ -165,7 +150,6 @@ public final class RunPolicy {
     private boolean needsLostSource() {
         return !run.isEmergency()
                 && !run.isTest()
-                && !run.isIndependent()
                 && observed.source() instanceof Source.Unreachable
                 && !groups.areAtTarget();
     }

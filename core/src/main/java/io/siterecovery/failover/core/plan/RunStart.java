@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -74,8 +73,8 @@ public final class RunStart {
         }
         ClusterId target = inventory.siteOf().apply(run.spec().targetCluster()).orElseThrow();
         ClusterId source = inventory.otherThan(target);
-        if (run.spec().groups() != null) {
-            return accept(PlanResolver.independent(run.spec().groups()).plan(), source, target);
+        if (run.isSiteRecovery()) {
+            return accept(PlanResolver.independent(run.listed()).plan(), source, target);
         }
         Optional<RecoveryPlanSpec> plan =
                 observed.plan()
@@ -131,9 +130,15 @@ public final class RunStart {
                             .formatted(run.spec().plan(), Lists.first(unusable, "; ")));
         }
         plan.filter(_ -> run.isTest()).ifPresent(spec -> noteUntested(spec, resolved.plan()));
-        return checkApprovals(resolved.plan())
+        RecoveryPlanSpec included = new PlanSubset(draft, observed.hooks()).of(resolved.plan());
+        if (included.stages().stream().allMatch(stage -> stage.namedGroups().isEmpty())) {
+            return refuse(
+                    "spec.groups: RecoveryPlan %s includes none of these groups. Correct the list"
+                            .formatted(run.spec().plan()));
+        }
+        return checkApprovals(included)
                 .flatMap(this::refuse)
-                .or(() -> accept(resolved.plan(), source, target));
+                .or(() -> accept(included, source, target));
     }
 
     private Optional<String> checkRequest() {
@@ -152,7 +157,7 @@ public final class RunStart {
             return Optional.of(inventory.unknownSite("spec.targetCluster", spec.targetCluster()));
         }
         if (spec.allGroups() == null) {
-            return observed.plan().isPresent() || run.isIndependent()
+            return observed.plan().isPresent() || run.isSiteRecovery()
                     ? Optional.empty()
                     : Optional.of(
                             "spec.plan: this namespace has no RecoveryPlan %s. Create it, or correct the name"
@@ -190,7 +195,7 @@ public final class RunStart {
     /** A planned run must not stop the service for an approval that nobody can give. */
     private Optional<String> checkApprovals(RecoveryPlanSpec plan) {
         return plan.steps()
-                .filter(_ -> !run.isEmergency())
+                .filter(_ -> !run.isEmergency() && !run.isUnattended())
                 .flatMap(
                         step ->
                                 Approvals.obstacle(
@@ -216,11 +221,11 @@ public final class RunStart {
                 problem -> draft.warn("the run goes on without a part of its plan: " + problem));
         draft.source = source.name();
         draft.target = target.name();
-        List<RecoveryRunSpec.Group> own =
-                Objects.requireNonNullElse(run.spec().groups(), List.of());
+
         boolean forced =
                 Boolean.TRUE.equals(run.spec().force())
-                        || own.stream().anyMatch(group -> Boolean.TRUE.equals(group.force()));
+                        || run.listed().stream()
+                                .anyMatch(group -> Boolean.TRUE.equals(group.force()));
         draft.force = forced ? Force.CONFIRMED : null;
         plan.stepsBeforeStop().forEach(step -> draft.add(step.name(), null));
         for (Stage stage : plan.stages()) {
@@ -229,6 +234,7 @@ public final class RunStart {
             stage.stepsAfter().forEach(step -> draft.add(step.name(), stage.name()));
         }
         plan.stepsToVerify().forEach(step -> draft.add(step.name(), null));
+        run.plans().forEach(name -> draft.add(RecoveryRunSpec.stepOfPlan(name), null));
         draft.enter(Phase.CHECKING, "checking the plan");
         return Optional.of(draft.status());
     }

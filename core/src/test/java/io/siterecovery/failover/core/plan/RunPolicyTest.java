@@ -154,22 +154,40 @@ class RunPolicyTest extends RunScene {
     }
 
     @Test
-    void independent_groups_start_at_once_and_fail_alone() {
-        listed = false;
-        run =
-                newRun(
-                        "run",
-                        "'groups':[{'namespace':'shop','name':'db','force':true},{'namespace':'shop','name':'web'}],'partial':true");
-        run = run.with(accept(run).orElseThrow());
-        reconcile();
-        assertThat(spec(DB).toString())
-                .contains("\"force\":true", "\"partial\":\"Allow\"")
-                .doesNotContain("hold");
-        assertThat(spec(WEB).path("force").asBoolean()).isFalse();
-
+    void an_unattended_run_skips_approvals_and_pauses_and_records_both() {
+        stages = DATA + APPROVAL + ",'onFailure':'Pause'}," + FRONT;
+        start("'type':'emergency','unattended':true");
         end(DB, "Failed");
-        end(WEB, "Completed");
+        assertThat(progress()).isEqualTo("Recovering: Failed Skipped Running");
+        assertThat(run.status().warnings())
+                .containsExactly(
+                        "the run did not pause after shop/db failed, because it is unattended",
+                        "the approval dba was skipped, because the run is unattended");
+    }
 
-        assertThat(progress()).isEqualTo("Failed Partial: Failed Succeeded");
+    @Test
+    void a_waiting_run_goes_on_once_it_is_unattended() {
+        stages = DATA + APPROVAL + "}," + FRONT;
+        start("'type':'emergency'");
+        end(DB, "Completed");
+        assertThat(progress()).isEqualTo("Waiting: Succeeded Waiting Pending");
+        run =
+                newRun("run", "'plan':'shop','type':'emergency','unattended':true")
+                        .with(run.status());
+        reconcile();
+        assertThat(progress()).isEqualTo("Recovering: Succeeded Skipped Running");
+    }
+
+    @Test
+    void listed_groups_restrict_a_plan_and_its_probes_but_not_its_approvals() {
+        stages = DATA + APPROVAL + "}," + FRONT;
+        extras = ",'verify':[{'name':'sql','probe':{'vm':'shop/db-1','tcp':{'port':5432}}}]";
+        start(
+                "'type':'emergency','groups':[{'namespace':'shop','name':'web'},{'namespace':'stranger','name':'web'}]");
+        assertThat(run.steps()).extracting(step -> step.name()).containsExactly("dba", WEB);
+        assertThat(run.status().warnings()).singleElement().asString().endsWith(DB);
+
+        start("'type':'emergency','groups':[{'namespace':'stranger','name':'web'}]");
+        assertThat(run.status().message()).contains("includes none of these groups");
     }
 }

@@ -134,8 +134,7 @@ abstract class RunScene {
 
     RunDecision decide(Answer... answers) {
         RunDecision decision =
-                RunPolicy.decide(
-                        run,
+                policy(
                         new RunObservation(
                                 now,
                                 name -> Optional.ofNullable(failovers.get(name)),
@@ -163,6 +162,10 @@ abstract class RunScene {
         return decision;
     }
 
+    RunDecision policy(RunObservation observed) {
+        return RunPolicy.decide(run, observed);
+    }
+
     /** Decides and acts until nothing is left to do. */
     void reconcile() {
         for (List<RunEffect> effects = decide().effects();
@@ -172,7 +175,7 @@ abstract class RunScene {
         }
     }
 
-    private void execute(RunEffect effect) {
+    void execute(RunEffect effect) {
         switch (effect) {
             case RunEffect.CreateFailover(var name, var spec, var annotations) ->
                     failovers.put(name, fact(name, annotations, ResourceJson.write(spec)));
@@ -180,6 +183,8 @@ abstract class RunScene {
                     ((ObjectNode) failover(name).spec()).put("hold", false);
             case RunEffect.CancelFailover(var name, _) ->
                     ((ObjectNode) failover(name).spec()).put("cancel", true);
+            case RunEffect.CreateRun _, RunEffect.CancelRun _ ->
+                    throw new AssertionError("only a site recovery has runs: " + effect);
             case RunEffect.CreateTest(var name, var spec) ->
                     failovers.put(
                             name,

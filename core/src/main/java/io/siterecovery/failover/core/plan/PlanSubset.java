@@ -1,0 +1,72 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
+import io.siterecovery.model.RecoveryPlanSpec.Stage;
+import io.siterecovery.model.RecoveryPlanSpec.Step;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Restricts a resolved plan to the groups that a run lists. Its approvals and hooks remain, because
+ * they may guard any later stage. Only the probes of VMs that the run does not recover are left
+ * out.
+ */
+record PlanSubset(RunDraft draft, HookChecks hooks) {
+
+    RecoveryPlanSpec of(RecoveryPlanSpec plan) {
+        if (draft.run.spec().groups() == null) {
+            return plan;
+        }
+        Set<String> listed =
+                draft.run.listed().stream()
+                        .map(group -> Run.idOf(group).toString())
+                        .collect(Collectors.toSet());
+        List<String> omitted =
+                plan.stages().stream()
+                        .flatMap(stage -> stage.namedGroups().stream())
+                        .map(RunDraft::stepName)
+                        .filter(group -> !listed.contains(group))
+                        .toList();
+        if (!omitted.isEmpty()) {
+            draft.warn(
+                    "the run does not include these groups of the plan, or their probes: "
+                            + Lists.first(omitted, ", "));
+        }
+        return new RecoveryPlanSpec(
+                plan.stages().stream().map(stage -> without(omitted, stage)).toList(),
+                plan.rtoSeconds(),
+                plan.suspend(),
+                without(omitted, plan.stepsBeforeStop()),
+                without(omitted, plan.stepsToVerify()),
+                without(omitted, plan.stepsAfterRollback()),
+                null);
+    }
+
+    private Stage without(List<String> omitted, Stage stage) {
+        List<GroupRef> groups =
+                stage.namedGroups().stream()
+                        .filter(group -> !omitted.contains(RunDraft.stepName(group)))
+                        .toList();
+        return new Stage(
+                stage.name(),
+                groups,
+                null,
+                without(omitted, stage.stepsBefore()),
+                without(omitted, stage.stepsAfter()),
+                stage.onFailure());
+    }
+
+    private List<Step> without(List<String> omitted, List<Step> steps) {
+        return steps.stream().filter(step -> !probes(step, omitted)).toList();
+    }
+
+    private boolean probes(Step step, List<String> groups) {
+        return step.probe() != null
+                && hooks.groupOf()
+                        .apply(Hook.object(step))
+                        .filter(group -> groups.contains(group.toString()))
+                        .isPresent();
+    }
+}
