@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -79,23 +80,28 @@ final class Replications {
                 .forEach(site -> all.addAll(placeholders(site.cluster(), sites, reports)));
         Replication replication =
                 new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
-        return replication.withOutOfService(outOfService(sites, replication));
+        return replication
+                .withOutOfService(
+                        nodes(
+                                sites,
+                                replication,
+                                node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE)))
+                .withReady(nodes(sites, replication, NodeFact::ready));
     }
 
-    /** The last view of an unreachable site proves nothing: the node may have returned since. */
-    private Set<String> outOfService(List<Site> sites, Replication replication) {
+    /** The last view of an unreachable site proves nothing: the node may have changed since. */
+    private Set<String> nodes(List<Site> sites, Replication replication, Predicate<NodeFact> test) {
         List<ClusterId> known = sites.stream().filter(Site::known).map(Site::cluster).toList();
         return replication
                 .hosts()
-                .filter(host -> known.contains(host.cluster()) && isOutOfService(host))
+                .filter(host -> known.contains(host.cluster()))
+                .filter(host -> node(host).filter(test).isPresent())
                 .map(Host::node)
                 .collect(Collectors.toSet());
     }
 
-    private boolean isOutOfService(Host host) {
-        return view.get(NodeFact.class, host.cluster().name(), ResourceKind.NODE, "", host.node())
-                .filter(node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE))
-                .isPresent();
+    private Optional<NodeFact> node(Host host) {
+        return view.get(NodeFact.class, host.cluster().name(), ResourceKind.NODE, "", host.node());
     }
 
     /** Whether the Nodes of a site are not known: it was lost, and so was Kafka's data. */

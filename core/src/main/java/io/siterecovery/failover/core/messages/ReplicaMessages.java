@@ -109,6 +109,8 @@ public final class ReplicaMessages {
 
     private static String template(NodeProblem problem) {
         return switch (problem) {
+            case NEWEST_DATA_NOT_REPORTED ->
+                    "%s is Ready and may have the newest data, but its node agent is not reporting. Start the agent, or power the node off to recover without it";
             case AGENT_NOT_REPORTING -> "the node agent on %s is not reporting";
             case AGENT_RELOADING -> "the node agent on %s is reloading the DRBD state";
             case MODULE_NOT_LOADED -> "the DRBD kernel module is not loaded on %s";

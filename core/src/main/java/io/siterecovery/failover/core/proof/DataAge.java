@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -101,7 +102,8 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
 
     /**
      * Whether the last Primary, or a source node that is still reporting, had lost the first
-     * replica while still replicating all writes to the second one.
+     * replica while still replicating all writes to the second one. If it had lost both, it has
+     * marked more blocks for the one that it lost first.
      */
     private boolean wroteWithout(List<NodeReport> writers, NodeReport one, NodeReport other) {
         return writers.stream()
@@ -109,11 +111,30 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
                         source ->
                                 source.state().role().is(PRIMARY)
                                         || source.isCurrentAt(now, Freshness.PROOF))
+                .filter(
+                        source ->
+                                peers(source, one.node())
+                                        .noneMatch(p -> p.connection().is(CONNECTED)))
                 .anyMatch(
                         source ->
                                 peers(source, other.node()).anyMatch(DataAge::getsAllWrites)
-                                        && peers(source, one.node())
-                                                .noneMatch(p -> p.connection().is(CONNECTED)));
+                                        || marksMore(source, one, other));
+    }
+
+    private static boolean marksMore(NodeReport source, NodeReport one, NodeReport other) {
+        return source.state().role().is(PRIMARY)
+                && marked(source, one.node())
+                        .anyMatch(
+                                more -> marked(source, other.node()).anyMatch(less -> less < more));
+    }
+
+    /** Empty if the node is connected, or its figures are unknown. */
+    private static LongStream marked(NodeReport source, String node) {
+        return peers(source, node)
+                .filter(peer -> !peer.connection().is(CONNECTED))
+                .filter(peer -> !peer.volumes().isEmpty())
+                .filter(peer -> peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null))
+                .mapToLong(SiteLink::outOfSync);
     }
 
     /** A disk is also Consistent for a moment after another Primary has vanished. */
@@ -129,12 +150,7 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
      * A, a busy disk is never in sync, so only this shows which node was lost first.
      */
     long markedAsMissingOn(String node) {
-        return sources.stream()
-                .flatMap(source -> peers(source, node))
-                .filter(peer -> !peer.connection().is(CONNECTED))
-                .mapToLong(SiteLink::outOfSync)
-                .max()
-                .orElse(0);
+        return sources.stream().flatMapToLong(source -> marked(source, node)).max().orElse(0);
     }
 
     /**

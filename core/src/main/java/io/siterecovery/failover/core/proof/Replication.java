@@ -30,13 +30,15 @@ import java.util.stream.Stream;
  *     these disks
  * @param outOfService those of these nodes that are not Ready and have Kubernetes' taint {@code
  *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
+ * @param ready those that are Ready, according to such an API server
  */
 public record Replication(
         List<GroupVolume> volumes,
         List<NodeReport> reports,
         Set<String> removed,
         List<Host> unreportedPeers,
-        Set<String> outOfService) {
+        Set<String> outOfService,
+        Set<String> ready) {
 
     public Replication {
         volumes = byResource(volumes);
@@ -44,6 +46,7 @@ public record Replication(
         removed = Set.copyOf(removed);
         unreportedPeers = List.copyOf(unreportedPeers);
         outOfService = Set.copyOf(outOfService);
+        ready = Set.copyOf(ready);
     }
 
     public Replication(
@@ -51,7 +54,7 @@ public record Replication(
             List<NodeReport> reports,
             Set<String> removed,
             List<Host> unreportedPeers) {
-        this(volumes, reports, removed, unreportedPeers, Set.of());
+        this(volumes, reports, removed, unreportedPeers, Set.of(), Set.of());
     }
 
     public Replication(List<GroupVolume> volumes, List<NodeReport> reports, Set<String> removed) {
@@ -237,7 +240,8 @@ public record Replication(
                         reports,
                         removed,
                         unreportedPeers,
-                        outOfService);
+                        outOfService,
+                        ready);
     }
 
     /** The nodes of both sites that have these disks, or that DRBD lists as peers. */
@@ -249,7 +253,11 @@ public record Replication(
     }
 
     public Replication withOutOfService(Set<String> nodes) {
-        return new Replication(volumes, reports, removed, unreportedPeers, nodes);
+        return new Replication(volumes, reports, removed, unreportedPeers, nodes, ready);
+    }
+
+    public Replication withReady(Set<String> nodes) {
+        return new Replication(volumes, reports, removed, unreportedPeers, outOfService, nodes);
     }
 
     /** Names the disks in a resource by their PVCs and VMs, which users know. */
@@ -284,7 +292,8 @@ public record Replication(
                 reports,
                 removed,
                 unreportedPeers,
-                outOfService);
+                outOfService,
+                ready);
     }
 
     /** All resources of the VMs that use this one. */

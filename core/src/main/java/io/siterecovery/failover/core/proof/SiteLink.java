@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
+import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.INCONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.ReplicationState.AHEAD;
@@ -234,17 +235,52 @@ record SiteLink(
 
     /** A time at which the target is known to have had all writes; empty if none is known. */
     Optional<Instant> lastInSync() {
-        List<Optional<Instant>> each = writers().stream().map(this::lastInSync).toList();
-        return each.contains(Optional.<Instant>empty())
-                ? Optional.empty()
-                : each.stream()
-                        .flatMap(Optional::stream)
-                        .min(Instant::compareTo)
-                        .map(at -> at.minus(NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
+        return earliest(writers().stream().map(this::lastInSync).toList())
+                .map(at -> at.minus(NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
     }
 
+    /** A VM can start from the replica that has the least data, so that one counts. */
     private Optional<Instant> lastInSync(NodeReport writer) {
-        return (hasTargetDisk() ? linksToReportingTarget(writer) : linksToTarget(writer))
+        List<NodeReport> replicas = hasTargetDisk() ? reporting(targets) : targets;
+        List<Optional<Instant>> each =
+                mayStartVms(replicas).map(r -> lastInSync(writer, withPeers(r, replicas))).toList();
+        return each.isEmpty() ? lastInSync(writer, replicas) : earliest(each);
+    }
+
+    private Stream<NodeReport> mayStartVms(List<NodeReport> replicas) {
+        DataAge age = new DataAge(sources, () -> sources, now);
+        List<NodeReport> complete = replicas.stream().filter(SiteLink::isComplete).toList();
+        return complete.stream()
+                .filter(
+                        one ->
+                                complete.stream()
+                                        .noneMatch(
+                                                other ->
+                                                        !other.node().equals(one.node())
+                                                                && age.isOlder(one, other)));
+    }
+
+    private static boolean isComplete(NodeReport replica) {
+        return replica.hasDisk()
+                && replica.state().volumes().stream()
+                        .allMatch(v -> v.disk().is(UP_TO_DATE) || v.disk().is(CONSISTENT));
+    }
+
+    /** Replicas that are connected share their newest data. */
+    private static List<NodeReport> withPeers(NodeReport replica, List<NodeReport> all) {
+        return all.stream()
+                .filter(r -> r.node().equals(replica.node()) || areConnected(r, replica))
+                .toList();
+    }
+
+    private static Optional<Instant> earliest(List<Optional<Instant>> times) {
+        return times.contains(Optional.<Instant>empty())
+                ? Optional.empty()
+                : times.stream().flatMap(Optional::stream).min(Instant::compareTo);
+    }
+
+    private static Optional<Instant> lastInSync(NodeReport writer, List<NodeReport> replicas) {
+        return links(writer, replicas)
                 .flatMap(
                         peer ->
                                 Boolean.TRUE.equals(peer.inSync())

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,10 @@ final class TargetReplicas {
     record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean never) {}
 
     private static final Duration TO_RELOAD = Duration.ofSeconds(30);
+    private static final Duration TO_RESTART = Duration.ofSeconds(10);
+
+    /** A node that has lost its power stays Ready for 50 s, with Kubernetes' defaults. */
+    private static final Duration TO_BE_NOT_READY = Duration.ofSeconds(60);
 
     private final Situation at;
     private final String resource;
@@ -66,6 +71,7 @@ final class TargetReplicas {
         this.lostPeers = new LostPeers(at, resource, reporting);
         reporting.forEach(this::assess);
         setOlderOnesAside();
+        newerReadyHosts().forEach(this::await);
         waitForUncertainReplicas();
     }
 
@@ -96,7 +102,7 @@ final class TargetReplicas {
 
     /** With {@code force: true}, the other nodes are skipped as soon as one replica is usable. */
     boolean maySkipOthers() {
-        return hasEnoughUsable() && !mayNewerHostReturn();
+        return hasEnoughUsable() && !mayNewerHostReturn() && newerReadyHosts().findAny().isEmpty();
     }
 
     /** Whether problems of other nodes can only delay the start, and not prevent it. */
@@ -143,6 +149,40 @@ final class TargetReplicas {
                         || isNewest(report));
     }
 
+    /** Nodes that may have newer data than any usable replica, and whose agent alone has failed. */
+    private Stream<NodeReport> newerReadyHosts() {
+        return at.replication().reportsOf(resource, at.target()).stream()
+                .filter(report -> at.replication().ready().contains(report.node()))
+                .filter(report -> !usable.isEmpty() && disks(report).findAny().isPresent())
+                .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
+                .filter(
+                        report ->
+                                isSilentFor(
+                                        report, isNewest(report) ? TO_RESTART : TO_BE_NOT_READY))
+                .filter(
+                        report ->
+                                usable.stream()
+                                        .noneMatch(
+                                                other ->
+                                                        LostPeers.isConnected(other, report.node())
+                                                                || age.isOlder(report, other)));
+    }
+
+    private boolean isSilentFor(NodeReport report, Duration time) {
+        return report.heartbeat() instanceof Heartbeat.Received heard
+                && heard.appendedAt().plus(time).isBefore(at.now());
+    }
+
+    private void await(NodeReport report) {
+        problems.removeIf(flaw -> flaw.node().equals(report.node()));
+        problems.add(
+                new Problem(
+                        report.node(),
+                        report.issue(NodeProblem.NEWEST_DATA_NOT_REPORTED),
+                        true,
+                        false));
+    }
+
     /** Only the agent has failed if a source node is still connected to the host. */
     private boolean isUpAndNewer(NodeReport report) {
         return isNewest(report)
@@ -162,7 +202,7 @@ final class TargetReplicas {
     boolean isTransient(Problem flaw) {
         return flaw.isTransient()
                 || mayOneBecomeUsable(_ -> true)
-                || (hasEnoughUsable() && mayNewerHostReturn());
+                || (hasEnoughUsable() && !maySkipOthers());
     }
 
     /** Whether another node has only transient problems, such as a late report. */

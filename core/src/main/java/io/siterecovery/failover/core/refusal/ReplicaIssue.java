@@ -20,6 +20,7 @@ public sealed interface ReplicaIssue {
 
     enum NodeProblem {
         AGENT_NOT_REPORTING,
+        NEWEST_DATA_NOT_REPORTED,
         AGENT_RELOADING,
         MODULE_NOT_LOADED,
         NO_REPORT_SINCE_FENCING,

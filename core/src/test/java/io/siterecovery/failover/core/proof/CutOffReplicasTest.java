@@ -74,6 +74,36 @@ class CutOffReplicasTest extends EmergencyScene {
     }
 
     @Test
+    void the_older_data_is_not_used_while_the_other_host_is_ready_without_its_agent() {
+        third.heardAt = NOW.minusSeconds(60);
+
+        Evidence ready = judge(both().withReady(Set.of("n2", "n3")));
+
+        assertThat(ready.commands()).isEmpty();
+        assertThat(ready.gaps()).allMatch(ProofGap::isTransient);
+        assertThat(ready.missing())
+                .singleElement()
+                .asString()
+                .contains("n3 is Ready and may have the newest data", "power the node off");
+        assertThat(judge(both().withReady(Set.of("n2"))).missing()).as("n3 is off").isEmpty();
+    }
+
+    @Test
+    void a_ready_host_whose_age_is_unknown_is_awaited_once_it_cannot_have_lost_its_power() {
+        target.lastInSync = null;
+        third.lastInSync = null;
+
+        third.heardAt = NOW.minusSeconds(30);
+        assertThat(judge(both().withReady(Set.of("n3"))).missing()).isEmpty();
+
+        third.heardAt = NOW.minusSeconds(61);
+        assertThat(judge(both().withReady(Set.of("n3"))).missing())
+                .singleElement()
+                .asString()
+                .contains("n3 is Ready");
+    }
+
+    @Test
     void the_older_data_is_not_promoted_while_the_source_still_reaches_the_other_host() {
         target.quorum = false;
         target.mayPromote = false;

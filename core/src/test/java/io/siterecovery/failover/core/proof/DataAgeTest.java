@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +50,46 @@ class DataAgeTest {
         assertThat(new DataAge(first, () -> all, NOW).isOlder(two, three))
                 .as("another disk of the VM disagrees")
                 .isFalse();
+    }
+
+    @Test
+    void of_two_replicas_that_were_lost_within_seconds_the_one_with_more_marked_blocks_is_older() {
+        SampleReplica primary = lostBoth(8192, 4096);
+        var sources = List.of(primary.report());
+        var two = new SampleReplica(TARGET, "n2").report();
+        var three = new SampleReplica(TARGET, "n3").report();
+
+        DataAge age = new DataAge(sources, () -> sources, NOW);
+
+        assertThat(age.isOlder(two, three)).isTrue();
+        assertThat(age.isOlder(three, two)).isFalse();
+    }
+
+    @Test
+    void the_time_of_the_last_sync_is_that_of_the_oldest_replica_from_which_a_vm_can_start() {
+        assertThat(lastInSync(lostBoth(4096, 4096))).isEqualTo(NOW.minusSeconds(68 + 30));
+        assertThat(lastInSync(lostBoth(8192, 4096)))
+                .as("n2 is known to be older, so no VM starts there")
+                .isEqualTo(NOW.minusSeconds(60 + 30));
+    }
+
+    private static Instant lastInSync(SampleReplica primary) {
+        var targets =
+                List.of(
+                        new SampleReplica(TARGET, "n2").report(),
+                        new SampleReplica(TARGET, "n3").report());
+        return new SiteLink(List.of(primary.report()), targets, Freshness.PROOF, NOW)
+                .lastInSync()
+                .orElseThrow();
+    }
+
+    private static SampleReplica lostBoth(long markedForTwo, long markedForThree) {
+        SampleReplica primary = new SampleReplica(SOURCE, "s1", "n2", "n3");
+        primary.role = Role.PRIMARY;
+        primary.to("n2").down(CONNECTING).lastInSync = NOW.minusSeconds(68);
+        primary.to("n3").down(CONNECTING).lastInSync = NOW.minusSeconds(60);
+        primary.to("n2").outOfSync = markedForTwo;
+        primary.to("n3").outOfSync = markedForThree;
+        return primary;
     }
 }
