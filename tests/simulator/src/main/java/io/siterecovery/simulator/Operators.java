@@ -8,11 +8,10 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.oracle.StoredState;
 import io.siterecovery.simulator.world.ApiServer;
-import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Objects;
-import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
@@ -193,36 +192,32 @@ final class Operators extends ScheduledActions {
                                                         USER,
                                                         o.object().key(),
                                                         t -> spec(t).put("cancel", true))));
+        NodeShell shell = new NodeShell(world, trace);
         for (Group group : world.layout().groups()) {
             String active = activeSite(group);
-            List<DrbdResource> disks =
-                    group.machines().stream()
-                            .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
-                            .toList();
             if (active.isEmpty()) {
                 continue;
             }
-            // Agents discard nothing at the active site, so the status then lists all commands.
-            if (!world.agentsAct(group)
-                    || disks.stream().anyMatch(disk -> disk.hasDivergedWithin(active))) {
-                disks.forEach(disk -> repair(disk, active));
-            } else if (disks.stream().anyMatch(DrbdResource::isApart) || differs(group, active)) {
-                reprotect(group, active);
+            JsonNode status = status(group, active);
+            String advice = status.path("conditions").toString();
+            if (!shell.runAll(advice) && advice.contains("pgctl reprotect")) {
+                reprotect(group, active, status);
             }
         }
     }
 
-    private boolean differs(Group group, String active) {
-        return world
-                .at(active)
-                .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
-                .stream()
-                .flatMap(stored -> stored.at("status", "conditions").valueStream())
-                .anyMatch(condition -> condition.path("reason").asText().equals("ReplicasDiffer"));
+    private JsonNode status(Group group, String active) {
+        return Stream.of(world.at(active), world.at(World.QUORUM))
+                .filter(server -> !server.isOff())
+                .flatMap(server -> server.list(ResourceKind.PROTECTION_GROUP, null))
+                .filter(object -> StoredState.isOf(group, object))
+                .findFirst()
+                .map(object -> object.at("status"))
+                .orElse(MissingNode.getInstance());
     }
 
-    /** Does what {@code pgctl reprotect --discard} does, if the group's status asks for it. */
-    private void reprotect(Group group, String active) {
+    /** Does what {@code pgctl reprotect --discard} does. */
+    private void reprotect(Group group, String active, JsonNode status) {
         String namespace = "dr-" + group.deployment();
         // A repair is refused while another operation of the group runs.
         boolean running =
@@ -232,14 +227,7 @@ final class Operators extends ScheduledActions {
                                 f ->
                                         f.text("spec", "protectionGroup").equals(group.name())
                                                 && f.text("status", "state").isEmpty());
-        JsonNode status =
-                world.at(active)
-                        .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
-                        .map(g -> g.at("status"))
-                        .orElse(MissingNode.getInstance());
-        if (running
-                || !asksForReprotect(status)
-                || reprotections.merge(group, 1, Integer::sum) > MAX_REPROTECTIONS) {
+        if (running || reprotections.merge(group, 1, Integer::sum) > MAX_REPROTECTIONS) {
             return;
         }
         String name = "reprotect-" + ++orders;
@@ -250,25 +238,6 @@ final class Operators extends ScheduledActions {
                 "user",
                 () -> "requests " + name + " of " + group + ", discarding " + ids,
                 () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, failover));
-    }
-
-    private static boolean asksForReprotect(JsonNode status) {
-        return status.path("conditions").toString().contains("pgctl reprotect");
-    }
-
-    private void repair(DrbdResource resource, String active) {
-        for (Replica replica : resource.primaries().filter(Replica::isFrozen).toList()) {
-            if (!replica.site().equals(active)) {
-                trace.log("user", () -> "releases " + replica);
-                resource.commands().forceSecondary(replica);
-            }
-        }
-        resource.stuck()
-                .ifPresent(
-                        why -> {
-                            trace.log("user", () -> "repairs " + resource.name() + ": " + why);
-                            resource.commands().repair(active);
-                        });
     }
 
     /** The group's active site; empty if it has none. */

@@ -20,10 +20,7 @@ final class Workers {
     private record Known(Set<FaultKind> faults, long seed, String rule) {}
 
     /** Limits of the product, which docs/simulator.md lists with these seeds. */
-    private static final Set<Known> KNOWN =
-            Set.of(
-                    new Known(FaultKind.mixed(), 263, "Rescue"),
-                    new Known(FaultKind.all(), 20, "Older"));
+    private static final Set<Known> KNOWN = Set.of(new Known(FaultKind.mixed(), 263, "Rescue"));
 
     /**
      * Runs the first schedules with these faults. Only known violations may occur.

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The stored state, read from the API servers and not from the control plane's view. */
-final class StoredState {
+public final class StoredState {
 
     private final World world;
     private final UserActions users;
@@ -204,7 +204,7 @@ final class StoredState {
         return definition.at("spec", "virtualMachines").findValuesAsText("name");
     }
 
-    static boolean isOf(Group group, Stored definition) {
+    public static boolean isOf(Group group, Stored definition) {
         return isOf(group, definition.key());
     }
 

@@ -97,33 +97,6 @@ public final class DrbdCommands {
         return true;
     }
 
-    /**
-     * Repairs the resource as an administrator who knows the true state, keeping this site's data.
-     */
-    public void repair(String activeSite) {
-        resource.primaries().toList().forEach(this::secondary);
-        for (Link link : resource.links().filter(Link::isStale).toList()) {
-            disconnect(link.owner, link.peer);
-        }
-        for (Link link : resource.links().filter(l -> l.owner.up && l.peer.up).toList()) {
-            if (link.peer.site.equals(activeSite)
-                    && !link.owner.site.equals(activeSite)
-                    && !link.connected()
-                    && link.owner.hasDivergedFrom(link.peer)
-                    && !getsWritesFromOutside(link.owner, activeSite)) {
-                disconnect(link.owner, link.peer);
-                connect(link.owner, link.peer, true);
-            }
-        }
-        resource.links().toList().forEach(link -> connect(link.owner, link.peer, false));
-    }
-
-    /** A discard that is armed now would also discard later writes, which were not approved. */
-    private static boolean getsWritesFromOutside(Replica replica, String activeSite) {
-        return replica.primariesAround()
-                .anyMatch(p -> !p.equals(replica) && !p.site.equals(activeSite));
-    }
-
     /** {@code verify}, which takes a while. Writes continue as before. */
     public void verify(long micros) {
         resource.replicas().stream()
@@ -135,7 +108,7 @@ public final class DrbdCommands {
     }
 
     /** {@code verify} toward one peer. */
-    boolean verify(Replica replica, Replica peer) {
+    public boolean verify(Replica replica, Replica peer) {
         Link link = replica.to(peer);
         if (isIdle(link)) {
             verify(link, EventQueue.SECOND);
@@ -144,7 +117,7 @@ public final class DrbdCommands {
     }
 
     /** {@code invalidate-remote --reset-bitmap=no}. */
-    boolean resync(Replica replica, Replica peer) {
+    public boolean resync(Replica replica, Replica peer) {
         Link link = replica.to(peer);
         if (!isIdle(link) || peer.primary) {
             return false;

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.world;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -17,7 +18,11 @@ import java.util.stream.Collectors;
 /** Faults of single nodes: lost power, an unloaded DRBD module, and broken replication links. */
 public final class Hosts {
 
+    /** The node controller's default {@code node-monitor-grace-period}. */
+    private static final long GRACE_PERIOD = 50 * EventQueue.SECOND;
+
     private final World world;
+    private final EventQueue events;
 
     private final RunTrace trace;
     private final AgentStarts agents;
@@ -30,6 +35,7 @@ public final class Hosts {
 
     Hosts(World world, EventQueue events, RandomSource random, RunTrace trace) {
         this.world = world;
+        this.events = events;
         this.trace = trace;
         this.agents = new AgentStarts(world, events, random, trace);
     }
@@ -187,7 +193,9 @@ public final class Hosts {
                                 .map(DrbdResource::name)
                                 .collect(Collectors.toSet()));
             }
-            off.add(node);
+            if (off.add(node)) {
+                noticeLoss(node, boots(node));
+            }
             kubeVirt.lost(node);
         }
         boolean up = on && !withoutModule.contains(node);
@@ -208,6 +216,33 @@ public final class Hosts {
                 .update(
                         Author.SYSTEM,
                         new ObjectKey(ResourceKind.NODE, "", node),
-                        tree -> Objects.showBoot(tree, boot));
+                        tree -> {
+                            Objects.showBoot(tree, boot);
+                            showReady(tree, "True");
+                        });
+    }
+
+    /** The node controller runs only while its site has power. */
+    private void noticeLoss(String node, int boot) {
+        ApiServer server = world.at(world.layout().siteOf(node));
+        events.after(
+                GRACE_PERIOD,
+                () -> {
+                    if (isOn(node) || boots(node) != boot) {
+                        return;
+                    }
+                    if (server.isOff()) {
+                        noticeLoss(node, boot);
+                    } else {
+                        server.update(
+                                Author.SYSTEM,
+                                new ObjectKey(ResourceKind.NODE, "", node),
+                                tree -> showReady(tree, "Unknown"));
+                    }
+                });
+    }
+
+    private static void showReady(ObjectNode node, String status) {
+        node.withObject("/status/conditions/0").put("status", status);
     }
 }
