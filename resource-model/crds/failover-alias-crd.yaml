@@ -317,6 +317,42 @@ spec:
                     items:
                       type: string
                     maxItems: 4096
+                  countedBytes:
+                    description: Bytes that the source last counted as missing at the target. More may be missing.
+                    type: integer
+                    format: int64
+                    minimum: 0
+                  lastContact:
+                    description: The last report of the source. Set only if the source was unreachable.
+                    type: object
+                    properties:
+                      cluster:
+                        description: Name of the cluster.
+                        type: string
+                        maxLength: 253
+                      time:
+                        description: Time of its last report.
+                        type: string
+                        format: date-time
+                      inSync:
+                        description: True if the other site had every acknowledged write at that time.
+                        type: boolean
+                    required:
+                    - cluster
+                    - time
+                    - inSync
+                  measurement:
+                    description: "Measurement of an Unknown loss when the source returns. Pending: its replicas have not all returned. Measured: verdict and bytes are the result. InFlightOnly: only writes in flight were lost, and DRBD cannot count those. Missed: the replicas were overwritten before they could be measured."
+                    type: string
+                    enum:
+                    - Pending
+                    - Measured
+                    - InFlightOnly
+                    - Missed
+                  measuredAt:
+                    description: Time when the measurement succeeded.
+                    type: string
+                    format: date-time
                 required:
                 - verdict
               operation:
@@ -492,4 +528,38 @@ spec:
                 description: "User who requested the failover, as authenticated by the cluster's API server. Unset if the name could not be verified."
                 type: string
                 maxLength: 1024
+              heldSeconds:
+                description: Seconds for which spec.hold delayed the failover. They are part of durations.Proving.
+                type: number
+                format: double
+              estimate:
+                description: "Expected duration, without waits for users. Set only for a dry run of a group that has been measured."
+                type: object
+                properties:
+                  p50Seconds:
+                    description: "Median duration, in seconds."
+                    type: integer
+                    format: int64
+                    minimum: 0
+                  p95Seconds:
+                    description: "95th percentile of the duration, in seconds."
+                    type: integer
+                    format: int64
+                    minimum: 0
+                  samples:
+                    description: Number of measurements.
+                    type: integer
+                    format: int32
+                    minimum: 0
+                  basis:
+                    description: "What was measured. Failovers: the group's planned failovers. Test: only the start of the VMs in a test failover."
+                    type: string
+                    enum:
+                    - Failovers
+                    - Test
+                required:
+                - p50Seconds
+                - p95Seconds
+                - samples
+                - basis
     storage: true

@@ -630,6 +630,25 @@ spec:
                   unknown:
                     description: "True if no upper bound is known. In that case, 0 bytes does not mean that no data is at risk."
                     type: boolean
+                  lastContact:
+                    description: The last report of the active site. Set only while it is unreachable.
+                    type: object
+                    properties:
+                      cluster:
+                        description: Name of the cluster.
+                        type: string
+                        maxLength: 253
+                      time:
+                        description: Time of its last report.
+                        type: string
+                        format: date-time
+                      inSync:
+                        description: True if the other site had every acknowledged write at that time.
+                        type: boolean
+                    required:
+                    - cluster
+                    - time
+                    - inSync
                 required:
                 - bytes
               conditions:

@@ -1264,4 +1264,8 @@ spec:
                 required:
                 - stages
                 - approvals
+              estimateSeconds:
+                description: "Median duration of an emergency run without its approvals, in seconds. Unset until every other step has been measured."
+                type: integer
+                format: int64
     storage: true

@@ -218,6 +218,7 @@ export async function standIn({
           result: 'DryRun, would go',
           finishedAt: stamp(),
           message: `dry run, nothing was changed: ${spec.protectionGroup} is ready; estimate: 6 s`,
+          estimate: { p50Seconds: 6, p95Seconds: 6, samples: 1, basis: 'Failovers' },
           operation,
           virtualMachines: members({ state: 'Stopped', forecast: { outcome: 'Ready' } }),
         },

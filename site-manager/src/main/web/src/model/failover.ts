@@ -28,6 +28,8 @@ export interface Failover {
   vms: FailoverVm[];
   notRecovered: number;
   loss?: Loss;
+  /** The expected duration. Only a dry run has one. */
+  estimate?: { p50Seconds: number; basis: string };
   dryRun: boolean;
   cancelRequested: boolean;
   /** Whether ownership was transferred, after which it cannot be rolled back. */
@@ -76,6 +78,7 @@ export const failoverOf = memoized(({ name, object: { meta, spec, status = {} } 
   vms: status.virtualMachines ?? [],
   notRecovered: status.virtualMachines?.filter((vm) => vm.state === 'LeftBehind').length ?? 0,
   loss: status.dataLoss,
+  estimate: status.estimate,
   dryRun: !!spec.dryRun,
   cancelRequested: !!spec.cancel,
   transferred: findCondition(status.conditions, 'Granted')?.status === 'True',

@@ -57,10 +57,8 @@ test('VMs that need confirmation start only with it', () => {
 });
 
 test('an estimate from a test is not presented as the whole downtime', () => {
-  expect(forecast({ message: 'ready; estimate: 6 s, 95th percentile 9 s' }).estimate).toBe('6 s');
-  expect(forecast({ message: 'ready; estimate: 7 s, VM start only (based on a test failover)' }).estimate).toBe(
-    '7 s, plus the shutdown',
-  );
+  expect(forecast({ estimate: { p50Seconds: 180, basis: 'Failovers' } }).estimate).toBe('3 min');
+  expect(forecast({ estimate: { p50Seconds: 7, basis: 'Test' } }).estimate).toBe('7 s, plus the shutdown');
 });
 
 test('VMs that a failover did not recover remain missing', () => {

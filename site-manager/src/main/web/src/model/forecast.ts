@@ -1,7 +1,7 @@
 import { count, number, sum } from '../lib/format';
 import { type Failover, isOpen } from './failover';
 import type { Group } from './group';
-import { lossText } from './loss';
+import { durationText, lossText } from './loss';
 import { isDown, type Site } from './site';
 import type { Tone, Verdict } from './status';
 
@@ -35,10 +35,8 @@ export const blockedForecast = (group: Group, refusal: string): Forecast => ({
 });
 
 /** An estimate from a test failover covers only the start of the VMs. */
-function estimateIn(message: string): string | undefined {
-  const time = /estimate: ([^\n,;(]+)/.exec(message)?.[1].trim();
-  return time && message.includes('VM start only') ? `${time}, plus the shutdown` : time;
-}
+const estimateOf = ({ estimate }: Failover) =>
+  estimate && `${durationText(estimate.p50Seconds)}${estimate.basis === 'Test' ? ', plus the shutdown' : ''}`;
 
 export function forecastOf(group: Group, dryRun: Failover): Forecast {
   const passed = dryRun.state === 'completed';
@@ -69,7 +67,7 @@ export function forecastOf(group: Group, dryRun: Failover): Forecast {
     refusal: passed || needsConfirmation ? undefined : refusal,
     lossless: dryRun.loss?.verdict === 'NoLoss',
     loss: lossText(dryRun),
-    estimate: estimateIn(dryRun.message),
+    estimate: estimateOf(dryRun),
   };
 }
 

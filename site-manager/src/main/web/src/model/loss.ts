@@ -1,10 +1,21 @@
 // Words a data loss as DataLossText does for statuses and pgctl. A missing figure is unknown, never zero.
 
+/** What a site last reported before it became unreachable. */
+interface LastContact {
+  cluster: string;
+  time: string;
+  inSync: boolean;
+}
+
 /** `status.dataLoss` of a Failover. */
 export interface Loss {
   verdict: string;
   bytes?: number;
   since?: string;
+  countedBytes?: number;
+  lastContact?: LastContact;
+  measurement?: string;
+  measuredAt?: string;
 }
 
 /** `status.dataAtRisk` of a group. If it is unknown, `bytes` is only what was measured so far. */
@@ -12,6 +23,7 @@ export interface Risk {
   bytes: number;
   since?: string;
   unknown?: boolean;
+  lastContact?: LastContact;
 }
 
 /** Rounded up, so that an upper bound remains one. */
@@ -24,13 +36,55 @@ function size(bytes: number): string {
   return `${left} TiB`;
 }
 
+/** As DurationText: rounded up. */
+export function durationText(seconds: number): string {
+  if (seconds < 120) return `${Math.max(1, Math.ceil(seconds))} s`;
+  const minutes = Math.ceil(seconds / 60);
+  return minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
+}
+
+const isTime = (at: string | undefined): at is string => !!at && !Number.isNaN(Date.parse(at));
+
+function timeText(at: string, today: number): string {
+  const [day, time] = new Date(at).toISOString().slice(0, 19).split('T');
+  return `${new Date(today).toISOString().startsWith(day) ? '' : `${day} `}${time} UTC`;
+}
+
 function details(measured: number, since: string | undefined, today: number): string {
   const parts = measured > 0 ? [`about ${size(measured)} so far`] : [];
-  if (since && !Number.isNaN(Date.parse(since))) {
-    const [day, time] = new Date(since).toISOString().slice(0, 19).split('T');
-    parts.push(`last in sync at ${new Date(today).toISOString().startsWith(day) ? '' : `${day} `}${time} UTC`);
-  }
+  if (isTime(since)) parts.push(`last in sync at ${timeText(since, today)}`);
   return parts.length ? ` (${parts.join(', ')})` : '';
+}
+
+function amount({ verdict, bytes, countedBytes, measurement }: Loss): string | undefined {
+  if (verdict === 'NoLoss') return 'none';
+  if (measurement === 'InFlightOnly') return 'only the writes in flight';
+  if (verdict === 'Lossy' && bytes !== undefined) return `at most ${size(bytes)}`;
+  return countedBytes ? `at least ${size(countedBytes)}` : undefined;
+}
+
+const span = (since: string, { time }: LastContact) => durationText((Date.parse(time) - Date.parse(since)) / 1000);
+
+function statement(loss: Loss, today: number, scope: string): string {
+  const { since, lastContact: contact } = loss;
+  const known = amount(loss)?.concat(scope);
+  if (known && (loss.verdict === 'NoLoss' || loss.measurement === 'InFlightOnly')) return known;
+  if (!contact || !isTime(contact.time) || !isTime(since)) return `${known ?? 'unknown'}${details(0, since, today)}`;
+  const writes = `writes since ${timeText(since, today)}`;
+  if (contact.inSync && !known)
+    return `none${scope} if ${contact.cluster} lost power at ${timeText(contact.time, today)}; if it kept running, its ${writes}`;
+  const lead = known ? `${known}:` : `${scope && `${scope.trim()}, `}at most`;
+  return `${lead} the ${writes}, ${span(since, contact)} before ${contact.cluster} became unreachable`;
+}
+
+/** The same without times of day, for a table. */
+export function briefLossText(loss: Loss | undefined): string {
+  const known = loss && amount(loss);
+  if (known || !loss?.lastContact || !isTime(loss.since)) return known ?? 'unknown';
+  const { cluster, inSync } = loss.lastContact;
+  return inSync
+    ? `none if ${cluster} lost power`
+    : `${span(loss.since, loss.lastContact)} of writes, more if ${cluster} kept running`;
 }
 
 /** What is read of a failover or a dry run. */
@@ -45,14 +99,36 @@ export function lossText({ loss, requestedAt, vms }: Outcome): string {
   const scope = vms.some((vm) => (vm.forecast ? vm.forecast.outcome === 'Blocked' : vm.state === 'LeftBehind'))
     ? ' for the VMs that fail over'
     : '';
-  if (loss?.verdict === 'NoLoss') return `none${scope}`;
-  const bound = loss?.verdict === 'Lossy' ? loss.bytes : undefined;
-  return `${bound === undefined ? 'unknown' : `at most ${size(bound)}${scope}`}${details(0, loss?.since, requestedAt)}`;
+  if (!loss) return 'unknown';
+  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? ' (measured after the site returned)' : ''}`;
 }
 
+const asLoss = ({ bytes, since, lastContact }: Risk): Loss => ({
+  verdict: 'Unknown',
+  countedBytes: bytes,
+  since,
+  lastContact,
+});
+
+export const briefRiskText = (risk: Risk | undefined, today: number): string =>
+  risk?.lastContact ? briefLossText(asLoss(risk)) : riskText(risk, today);
+
 export function riskText(risk: Risk | undefined, today: number): string {
+  if (risk?.lastContact) return statement(asLoss(risk), today, '');
   if (!risk || risk.unknown) return `unknown${details(risk?.bytes ?? 0, risk?.since, today)}`;
   return risk.bytes ? `at most ${size(risk.bytes)}${details(0, risk.since, today)}` : 'none';
+}
+
+/** As DataLosses: nodes whose last reports are further apart did not lose power together. */
+const SAME_OUTAGE = 15_000;
+
+function together(contacts: (LastContact | undefined)[]): LastContact | undefined {
+  const known = contacts.filter((contact) => !!contact).sort((a, b) => Date.parse(a.time) - Date.parse(b.time));
+  if (!known.length || known.length < contacts.length) return undefined;
+  const [first] = known;
+  return known.every((c) => c.cluster === first.cluster && Date.parse(c.time) - Date.parse(first.time) <= SAME_OUTAGE)
+    ? { ...first, inSync: known.every((contact) => contact.inSync) }
+    : undefined;
 }
 
 /** The risk of several groups. It is unknown if that of any group is. */
@@ -60,6 +136,7 @@ export function riskOfAll(risks: (Risk | undefined)[]): Risk {
   const behind = risks.filter((risk) => !risk || risk.unknown || risk.bytes > 0);
   const times = behind.map((risk) => risk?.since);
   return {
+    lastContact: together(behind.map((risk) => risk?.lastContact)),
     bytes: behind.reduce((sum, risk) => sum + (risk?.bytes ?? 0), 0),
     since: times.every(Boolean) ? times.sort()[0] : undefined,
     unknown: behind.some((risk) => !risk || risk.unknown),

@@ -7,14 +7,9 @@ import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** {@code pgctl failover --dry-run}: reports what a failover would do. */
 final class DryRun {
-
-    private static final Pattern ESTIMATE =
-            Pattern.compile("(?i)estimate(?:d failover time)?: (\\d+) s(?:econds)?(.*)");
 
     private final Connection clusters;
     private final Terminal terminal;
@@ -57,7 +52,7 @@ final class DryRun {
                         .anyMatch(
                                 group -> "Healthy".equals(group.statusValue("replicationHealth")));
         check(healthy, "DRBD replication healthy", "");
-        terminal.println("Estimated failover time: " + estimate(observed));
+        terminal.println("Estimated failover time: " + estimate(result));
         FailoverSummary.forecast(terminal, location.name(), result);
         terminal.println("Ready for failover: " + answer(result));
         return passed
@@ -82,13 +77,10 @@ final class DryRun {
         }
     }
 
-    private static String estimate(List<Group> observed) {
-        return observed.stream()
-                .flatMap(group -> group.condition(Group.READY).stream())
-                .map(ready -> ESTIMATE.matcher(ready.message()))
-                .filter(Matcher::find)
-                .map(found -> found.group(1) + " seconds" + found.group(2))
-                .findFirst()
-                .orElse("unknown (no previous failover)");
+    /** Scripts match the word "seconds" in this line. */
+    private static String estimate(FailoverStatus dryRun) {
+        return dryRun.estimate() == null
+                ? "unknown (no previous failover)"
+                : dryRun.estimate().described().replaceFirst("^(\\d+) s\\b", "$1 seconds");
     }
 }

@@ -1,8 +1,10 @@
 package io.siterecovery.model;
 
 import io.siterecovery.model.FailoverStatus.DataLoss;
+import io.siterecovery.model.FailoverStatus.LastContact;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -10,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +32,7 @@ public final class DataLossText {
         return LABEL + of(status);
     }
 
-    /** The loss of a failover or a dry run: "none", "at most 8 KiB (…)" or "unknown (…)". */
+    /** The loss of a failover or a dry run, with everything that is known about it. */
     public static String of(FailoverStatus status) {
         boolean partial =
                 status.virtualMachines() != null
@@ -51,16 +54,86 @@ public final class DataLossText {
      * @param partial whether some VMs are not recovered. The figure says nothing about their data
      */
     public static String of(@Nullable DataLoss loss, @Nullable Instant today, boolean partial) {
-        String scope = partial ? " for the VMs that fail over" : "";
         if (loss == null) {
             return "unknown";
         }
-        if (loss.verdict().equals("NoLoss")) {
-            return "none" + scope;
+        String scope = partial ? " for the VMs that fail over" : "";
+        return statement(loss, today, scope)
+                + (loss.measuredAt() == null ? "" : " (measured after the site returned)");
+    }
+
+    private static String statement(DataLoss loss, @Nullable Instant today, String scope) {
+        LastContact contact = loss.lastContact();
+        Instant since = loss.since();
+        Optional<String> amount = amount(loss).map(text -> text + scope);
+        if (loss.verdict().equals("NoLoss") || isInFlightOnly(loss)) {
+            return amount.orElseThrow();
         }
-        Long bound = loss.verdict().equals("Lossy") ? loss.bytes() : null;
-        return (bound == null ? "unknown" : "at most " + bytes(bound) + scope)
-                + details(0, loss.since(), today);
+        if (contact == null || since == null) {
+            return amount.orElse("unknown") + details(0, since, today);
+        }
+        if (dependsOnPower(loss)) {
+            return "none%s if %s lost power at %s; if it kept running, its writes since %s"
+                    .formatted(
+                            scope,
+                            contact.cluster(),
+                            time(contact.time(), today),
+                            time(since, today));
+        }
+        return "%s the writes since %s, %s before %s became unreachable"
+                .formatted(
+                        amount.map(text -> text + ":")
+                                .orElse(scope.isEmpty() ? "at most" : scope.strip() + ", at most"),
+                        time(since, today),
+                        span(since, contact),
+                        contact.cluster());
+    }
+
+    /** The same without times of day, for a table: "none if cluster1 lost power". */
+    public static String brief(@Nullable DataLoss loss) {
+        if (loss == null) {
+            return "unknown";
+        }
+        LastContact contact = loss.lastContact();
+        Instant since = loss.since();
+        if (contact == null || since == null) {
+            return amount(loss).orElse("unknown");
+        }
+        return amount(loss)
+                .orElse(
+                        dependsOnPower(loss)
+                                ? "none if %s lost power".formatted(contact.cluster())
+                                : "%s of writes, more if %s kept running"
+                                        .formatted(span(since, contact), contact.cluster()));
+    }
+
+    /** Empty if no amount is known. */
+    private static Optional<String> amount(DataLoss loss) {
+        if (loss.verdict().equals("NoLoss")) {
+            return Optional.of("none");
+        }
+        if (isInFlightOnly(loss)) {
+            return Optional.of("only the writes in flight");
+        }
+        if (loss.verdict().equals("Lossy") && loss.bytes() != null) {
+            return Optional.of("at most " + bytes(loss.bytes()));
+        }
+        return Optional.ofNullable(loss.countedBytes())
+                .filter(counted -> counted > 0)
+                .map(counted -> "at least " + bytes(counted));
+    }
+
+    private static boolean isInFlightOnly(DataLoss loss) {
+        return DataLoss.IN_FLIGHT_ONLY.equals(loss.measurement());
+    }
+
+    private static boolean dependsOnPower(DataLoss loss) {
+        return loss.lastContact() != null && loss.lastContact().inSync() && amount(loss).isEmpty();
+    }
+
+    private static String span(Instant since, LastContact contact) {
+        return DurationText.of(
+                Math.ceilDiv(Duration.between(since, contact.time()).toMillis(), 1000));
     }
 
     /**
@@ -71,6 +144,20 @@ public final class DataLossText {
     public static String atRisk(@Nullable DataAtRisk risk, @Nullable Instant today) {
         if (risk == null) {
             return "unknown";
+        }
+        if (risk.lastContact() != null) {
+            return of(
+                    new DataLoss(
+                            "Unknown",
+                            null,
+                            risk.since(),
+                            null,
+                            risk.bytes(),
+                            risk.lastContact(),
+                            null,
+                            null),
+                    today,
+                    false);
         }
         if (Boolean.TRUE.equals(risk.unknown())) {
             return "unknown" + details(risk.bytes(), risk.since(), today);
@@ -98,10 +185,13 @@ public final class DataLossText {
             details.add("about " + bytes(measured) + " so far");
         }
         if (since != null) {
-            boolean sameDay = today != null && day(since).equals(day(today));
-            details.add("last in sync at " + (sameDay ? TIME : DATE_AND_TIME).format(since));
+            details.add("last in sync at " + time(since, today));
         }
         return details.isEmpty() ? "" : " (" + String.join(", ", details) + ")";
+    }
+
+    private static String time(Instant at, @Nullable Instant today) {
+        return (today != null && day(at).equals(day(today)) ? TIME : DATE_AND_TIME).format(at);
     }
 
     private static LocalDate day(Instant at) {

@@ -86,7 +86,53 @@ public record FailoverStatus(
                                 "User who requested the failover, as authenticated by the "
                                         + "cluster's API server. Unset if the name could not be verified.",
                         maxLength = 1024)
-                @Nullable String orderedBy) {
+                @Nullable String orderedBy,
+        @Schema(
+                        "Seconds for which spec.hold delayed the failover. They are part of durations.Proving.")
+                @Nullable Double heldSeconds,
+        @Schema(
+                        "Expected duration, without waits for users. Set only for a dry run of a group that has been measured.")
+                @Nullable Estimate estimate) {
+
+    public FailoverStatus(
+            @Nullable Long observedGeneration,
+            @Nullable String phase,
+            @Nullable String status,
+            @Nullable String state,
+            @Nullable String step,
+            @Nullable String message,
+            @Nullable Instant startedAt,
+            @Nullable Instant finishedAt,
+            @Nullable Map<String, Double> durations,
+            @Nullable String sourceCluster,
+            @Nullable String targetCluster,
+            @Nullable List<MemberProgress> virtualMachines,
+            @Nullable DataLoss dataLoss,
+            @Nullable Operation operation,
+            @Nullable List<Condition> conditions,
+            @Nullable String result,
+            @Nullable String orderedBy) {
+        this(
+                observedGeneration,
+                phase,
+                status,
+                state,
+                step,
+                message,
+                startedAt,
+                finishedAt,
+                durations,
+                sourceCluster,
+                targetCluster,
+                virtualMachines,
+                dataLoss,
+                operation,
+                conditions,
+                result,
+                orderedBy,
+                null,
+                null);
+    }
 
     public FailoverStatus(
             @Nullable Long observedGeneration,
@@ -219,6 +265,35 @@ public record FailoverStatus(
         public static final String AT_TARGET = "AtTarget";
     }
 
+    /** How long a failover of the group is expected to take. */
+    public record Estimate(
+            @Schema(value = "Median duration, in seconds.", min = 0) long p50Seconds,
+            @Schema(value = "95th percentile of the duration, in seconds.", min = 0)
+                    long p95Seconds,
+            @Schema(value = "Number of measurements.", min = 0) int samples,
+            @Schema(
+                            value =
+                                    "What was measured. Failovers: the group's planned failovers. Test: only the start of the VMs in a test failover.",
+                            words = {Estimate.FAILOVERS, Estimate.TEST})
+                    String basis) {
+
+        public static final String FAILOVERS = "Failovers";
+        public static final String TEST = "Test";
+
+        /** For example "6 s, 95th percentile 9 s (based on 3 failovers)". */
+        public String described() {
+            return basis.equals(TEST)
+                    ? DurationText.of(p50Seconds) + ", VM start only (based on a test failover)"
+                    : "%s, 95th percentile %s (based on %d %s)"
+                            .formatted(
+                                    DurationText.of(p50Seconds),
+                                    DurationText.of(p95Seconds),
+                                    samples,
+                                    samples == 1 ? "failover" : "failovers");
+        }
+    }
+
+    /** {@link DataLossText} words it for users. */
     public record DataLoss(
             @Schema(
                             value = "Whether writes may be missing at the target.",
@@ -227,7 +302,47 @@ public record FailoverStatus(
             @Schema(value = "Upper bound of the data loss, in bytes.", min = 0)
                     @Nullable Long bytes,
             @Schema("Time when all volumes were last in sync.") @Nullable Instant since,
-            @Schema(value = "Affected volumes.", maxItems = 4096) @Nullable List<String> volumes) {}
+            @Schema(value = "Affected volumes.", maxItems = 4096) @Nullable List<String> volumes,
+            @Schema(
+                            value =
+                                    "Bytes that the source last counted as missing at the target. More may be missing.",
+                            min = 0)
+                    @Nullable Long countedBytes,
+            @Schema("The last report of the source. Set only if the source was unreachable.")
+                    @Nullable LastContact lastContact,
+            @Schema(
+                            value =
+                                    "Measurement of an Unknown loss when the source returns. Pending: its replicas have not all returned. Measured: verdict and bytes are the result. InFlightOnly: only writes in flight were lost, and DRBD cannot count those. Missed: the replicas were overwritten before they could be measured.",
+                            words = {
+                                DataLoss.PENDING,
+                                DataLoss.MEASURED,
+                                DataLoss.IN_FLIGHT_ONLY,
+                                DataLoss.MISSED
+                            })
+                    @Nullable String measurement,
+            @Schema("Time when the measurement succeeded.") @Nullable Instant measuredAt) {
+
+        public static final String PENDING = "Pending";
+        public static final String MEASURED = "Measured";
+        public static final String IN_FLIGHT_ONLY = "InFlightOnly";
+        public static final String MISSED = "Missed";
+
+        public DataLoss(
+                String verdict,
+                @Nullable Long bytes,
+                @Nullable Instant since,
+                @Nullable List<String> volumes) {
+            this(verdict, bytes, since, volumes, null, null, null, null);
+        }
+    }
+
+    /** What a site last reported before it became unreachable. */
+    public record LastContact(
+            @Schema(value = "Name of the cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    String cluster,
+            @Schema("Time of its last report.") Instant time,
+            @Schema("True if the other site had every acknowledged write at that time.")
+                    boolean inSync) {}
 
     /** Internal state that lets any control plane instance resume the operation. */
     public record Operation(

@@ -272,7 +272,13 @@ public record ProtectionGroupStatus(
             @Schema(
                             "True if no upper bound is known. In that case, 0 bytes does not "
                                     + "mean that no data is at risk.")
-                    @Nullable Boolean unknown) {
+                    @Nullable Boolean unknown,
+            @Schema("The last report of the active site. Set only while it is unreachable.")
+                    FailoverStatus.@Nullable LastContact lastContact) {
+
+        public DataAtRisk(long bytes, @Nullable Instant since, @Nullable Boolean unknown) {
+            this(bytes, since, unknown, null);
+        }
 
         public DataAtRisk(long bytes, @Nullable Instant since) {
             this(bytes, since, null);

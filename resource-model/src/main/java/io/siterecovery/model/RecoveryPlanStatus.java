@@ -25,7 +25,10 @@ public record RecoveryPlanStatus(
         @Schema("Durations from completed runs, kept here because runs can be deleted.")
                 @Nullable History history,
         @Schema("The plan's part in the recovery of a whole site.")
-                @Nullable SiteRecovery siteRecovery) {
+                @Nullable SiteRecovery siteRecovery,
+        @Schema(
+                        "Median duration of an emergency run without its approvals, in seconds. Unset until every other step has been measured.")
+                @Nullable Long estimateSeconds) {
 
     public static final String MEETS_OBJECTIVE = "MeetsObjective";
 
@@ -41,12 +44,27 @@ public record RecoveryPlanStatus(
             @Nullable Forecast forecast,
             @Nullable Instant lastTestedAt,
             @Nullable History history) {
-        this(observedGeneration, groupCount, conditions, forecast, lastTestedAt, history, null);
+        this(
+                observedGeneration,
+                groupCount,
+                conditions,
+                forecast,
+                lastTestedAt,
+                history,
+                null,
+                null);
     }
 
     public RecoveryPlanStatus with(SiteRecovery part) {
         return new RecoveryPlanStatus(
-                observedGeneration, groupCount, conditions, forecast, lastTestedAt, history, part);
+                observedGeneration,
+                groupCount,
+                conditions,
+                forecast,
+                lastTestedAt,
+                history,
+                part,
+                estimateSeconds);
     }
 
     public record SiteRecovery(

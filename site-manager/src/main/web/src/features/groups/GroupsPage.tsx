@@ -10,7 +10,7 @@ import { Secondary, Subtle } from '../../components/Text';
 import { View } from '../../components/View';
 import { useDeployment } from '../../feed/context';
 import type { Group } from '../../model/group';
-import { riskText } from '../../model/loss';
+import { briefRiskText } from '../../model/loss';
 import { SEVERITY } from '../../model/status';
 import { remedies, useGroupActions } from './actions';
 import { LastTest, RunningVms } from './cells';
@@ -71,7 +71,7 @@ export function GroupsPage() {
       title: 'Data at risk',
       sort: ({ dataAtRisk: risk }) => (!risk || risk.unknown ? Number.MAX_SAFE_INTEGER : risk.bytes),
       cell: (group) => {
-        const [amount, detail] = riskText(group.dataAtRisk, connection.now()).split(/ \(|\)/);
+        const [amount, detail] = briefRiskText(group.dataAtRisk, connection.now()).split(/ \(|\)/);
         return (
           <>
             {amount}

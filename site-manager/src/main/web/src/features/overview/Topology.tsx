@@ -4,7 +4,7 @@ import { Status } from '../../components/Status';
 import { Secondary, Subtle } from '../../components/Text';
 import { FeedContext, useDeployment } from '../../feed/context';
 import { count, number } from '../../lib/format';
-import { riskOfAll, riskText } from '../../model/loss';
+import { briefRiskText, riskOfAll } from '../../model/loss';
 import { isDown, ROLES, type Site, SITE_STATUS } from '../../model/site';
 import type { State } from '../../model/state';
 import type { Verdict } from '../../model/status';
@@ -82,7 +82,7 @@ export function Topology() {
         />
         <Secondary>
           {state.groups.length
-            ? `Lag: ${riskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
+            ? `Lag: ${briefRiskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
             : 'Lag: not measured'}
         </Secondary>
       </div>

@@ -60,6 +60,7 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                 stays ? null : loss(state, next, group),
                 stays ? blocking(state, observed) : "",
                 memory.forcingClient,
+                null,
                 null);
     }
 
@@ -78,15 +79,12 @@ record ProgressReports(FailoverObserver observer, String tenant) {
         return DryRunForecast.of(order, observed, result, group)
                 .map(
                         forecast ->
-                                new Progress(
+                                Progress.forecast(
                                         forecast.members(),
-                                        null,
-                                        null,
                                         forecast.widestPlan()
                                                 .filter(plan -> !plan.isRetry())
-                                                .map(plan -> estimatedLoss(plan, group))
-                                                .orElse(null),
-                                        ""))
+                                                .map(plan -> estimatedLoss(plan, group)),
+                                        forecast.estimate()))
                 .orElse(Progress.NONE);
     }
 

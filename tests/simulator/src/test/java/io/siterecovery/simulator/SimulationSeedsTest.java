@@ -84,7 +84,7 @@ class SimulationSeedsTest {
                 1,
                 Set.of(FaultKind.RESCUES),
                 "user +on \\S+ drbdadm primary --force",
-                "Completed: .*Data loss: unknown");
+                "Completed: .*Data loss: (unknown|none if|at least|at most the)");
     }
 
     /**

@@ -86,7 +86,7 @@ class DataLossE2E {
                                     time -> !time.isEmpty());
             assertThat(Instant.parse(since)).isBefore(cut);
             String unknown =
-                    "unknown \\(last in sync at [-\\d ]*%s UTC\\)"
+                    "at most the writes since [-\\d ]*%s UTC, \\d+ (s|min) before cluster1 became unreachable"
                             .formatted(since.substring(11, 19));
             assertThat(forecast(in.dr, ASYNC)).containsPattern(unknown);
             assertThat(pgctl.type("get pg -n production -o wide").text()).containsPattern(unknown);

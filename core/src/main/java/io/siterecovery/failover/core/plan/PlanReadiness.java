@@ -52,10 +52,9 @@ public final class PlanReadiness {
                                         before.history(), completed, names(plan, resolved.plan()))
                                 .orElse(null)
                         : before.history();
-        RtoForecast measured =
-                new RtoForecast(
-                        emergencyRun(plan, resolved.plan(), inventory),
-                        history == null ? List.of() : history.steps());
+        RecoveryPlanSpec emergency = emergencyRun(plan, resolved.plan(), inventory);
+        List<RecoveryPlanStatus.Samples> samples = history == null ? List.of() : history.steps();
+        RtoForecast measured = new RtoForecast(emergency, samples);
         Optional<Forecast> forecast = measured.forecast().filter(_ -> valid);
 
         List<Condition> conditions =
@@ -91,7 +90,9 @@ public final class PlanReadiness {
                 conditions,
                 forecast.orElse(null),
                 tested,
-                history);
+                history,
+                null,
+                valid ? RtoForecast.withoutApprovals(emergency, samples).orElse(null) : null);
     }
 
     private static Set<String> names(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {

@@ -37,6 +37,7 @@ final class RtoForecast {
             List.of(RecoveryRunSpec.EMERGENCY, RecoveryRunSpec.PLANNED, RecoveryRunSpec.TEST);
 
     private final Map<String, List<Samples>> measured;
+    private final boolean withApprovals;
 
     /** What runs in sequence. The members of each element run in parallel. */
     private final List<List<Samples>> sequence = new ArrayList<>();
@@ -45,6 +46,16 @@ final class RtoForecast {
      * @param plan resolved for an emergency run
      */
     RtoForecast(RecoveryPlanSpec plan, List<Samples> history) {
+        this(plan, history, true);
+    }
+
+    /** The median in seconds if nobody had to wait for an approver; empty if it is not known. */
+    static Optional<Long> withoutApprovals(RecoveryPlanSpec plan, List<Samples> history) {
+        return new RtoForecast(plan, history, false).forecast().map(Forecast::p50Seconds);
+    }
+
+    private RtoForecast(RecoveryPlanSpec plan, List<Samples> history, boolean withApprovals) {
+        this.withApprovals = withApprovals;
         measured = history.stream().collect(Collectors.groupingBy(Samples::step));
         for (Stage stage : plan.stages()) {
             stage.stepsBefore().forEach(this::add);
@@ -68,6 +79,9 @@ final class RtoForecast {
      * figure wins.
      */
     private void add(Step step) {
+        if (step.approval() != null && !withApprovals) {
+            return;
+        }
         Integer expected = step.approval() == null ? null : step.approval().expectedSeconds();
         sequence.add(
                 List.of(

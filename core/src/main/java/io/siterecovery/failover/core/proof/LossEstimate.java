@@ -6,12 +6,14 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.model.FailoverStatus.LastContact;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Estimates the data that a failover lost.
@@ -19,9 +21,16 @@ import java.util.stream.Collectors;
  * @param bytes upper limit; empty if it is unknown
  * @param inSyncAt the last time at which all volumes are known to have been in sync
  * @param volumes for each volume, the last reported state of every replica and the report's age
+ * @param countedBytes what the source last counted as missing; no upper limit
+ * @param lastContact empty unless the source is unreachable
  */
 public record LossEstimate(
-        Outcome outcome, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
+        Outcome outcome,
+        Optional<Long> bytes,
+        Optional<Instant> inSyncAt,
+        List<String> volumes,
+        long countedBytes,
+        Optional<LastContact> lastContact) {
 
     public enum Outcome {
         NO_LOSS("NoLoss"),
@@ -42,6 +51,14 @@ public record LossEstimate(
 
     public LossEstimate {
         volumes = List.copyOf(volumes);
+    }
+
+    public LossEstimate(
+            Outcome outcome,
+            Optional<Long> bytes,
+            Optional<Instant> inSyncAt,
+            List<String> volumes) {
+        this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty());
     }
 
     /**
@@ -83,7 +100,12 @@ public record LossEstimate(
                         .map(estimate)
                         .reduce(none(now), LossEstimate::worse);
         return new LossEstimate(
-                worst.outcome(), worst.bytes(), worst.inSyncAt(), lastReports(replication, now));
+                worst.outcome(),
+                worst.bytes(),
+                worst.inSyncAt(),
+                lastReports(replication, now),
+                worst.countedBytes(),
+                worst.lastContact());
     }
 
     static LossEstimate of(Rule rule, SiteLink link) {
@@ -102,7 +124,9 @@ public record LossEstimate(
                 bound.isPresent() ? Outcome.LOSSY : Outcome.UNKNOWN,
                 bound,
                 link.lastInSync(),
-                List.of());
+                List.of(),
+                link.measured(),
+                LastContacts.of(link));
     }
 
     private static LossEstimate none(Instant now) {
@@ -117,7 +141,13 @@ public record LossEstimate(
                         ? Optional.empty()
                         : Optional.of(bytes.orElse(0L) + other.bytes.orElse(0L)),
                 inSyncAt.flatMap(mine -> other.inSyncAt.map(o -> mine.compareTo(o) < 0 ? mine : o)),
-                List.of());
+                List.of(),
+                countedBytes + other.countedBytes,
+                LastContacts.together(
+                        Stream.of(this, other)
+                                .filter(one -> one.outcome != Outcome.NO_LOSS)
+                                .map(LossEstimate::lastContact)
+                                .toList()));
     }
 
     private static List<String> lastReports(Replication replication, Instant now) {

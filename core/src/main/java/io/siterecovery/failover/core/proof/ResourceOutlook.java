@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.proof.QuorumVotes.Kind;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.model.FailoverStatus.LastContact;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +42,11 @@ public final class ResourceOutlook {
      * @param interrupted false if replication runs, and only the writes in flight are missing
      * @param measured bytes that were counted so far; no upper bound
      */
-    public record Lag(boolean interrupted, long measured, Optional<Instant> lastInSync) {}
+    public record Lag(
+            boolean interrupted,
+            long measured,
+            Optional<Instant> lastInSync,
+            Optional<LastContact> lastContact) {}
 
     private final String resource;
     private final Replication replication;
@@ -120,11 +125,12 @@ public final class ResourceOutlook {
         if (link.areWritersReporting() && link.isReplicating()) {
             return link.isSynchronous()
                     ? Optional.empty()
-                    : Optional.of(new Lag(false, 0, Optional.empty()));
+                    : Optional.of(new Lag(false, 0, Optional.empty(), Optional.empty()));
         }
         return link.sourceCouldNotWriteAlone() && isProvenByQuorum(proof(true))
                 ? Optional.empty()
-                : Optional.of(new Lag(true, link.measured(), link.lastInSync()));
+                : Optional.of(
+                        new Lag(true, link.measured(), link.lastInSync(), LastContacts.of(link)));
     }
 
     /** What an emergency failover would do if the active site failed now. */

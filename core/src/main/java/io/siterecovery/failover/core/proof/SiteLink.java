@@ -291,7 +291,7 @@ record SiteLink(
     }
 
     /** The heartbeats of a later run of the agent say nothing about this report. */
-    private static Instant lastReported(NodeReport report) {
+    static Instant lastReported(NodeReport report) {
         return report.heartbeat() instanceof Heartbeat.Received heard
                         && heard.complete()
                         && heard.incarnation().equals(report.state().incarnation())

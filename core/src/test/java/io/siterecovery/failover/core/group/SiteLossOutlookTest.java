@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.group.status.SiteLossOutlook;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.FailoverStatus.LastContact;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.time.Instant;
 import java.util.Optional;
@@ -190,11 +191,17 @@ class SiteLossOutlookTest extends GroupScene {
         Layout layout = new Layout("a1 a2:tb b1").powerOff(POWER_OFF);
         layout.withoutQuorum.add("b1");
         assertThat(risk(layout, new DataAtRisk(0, null)))
-                .isEqualTo(new DataAtRisk(0, POWER_OFF.minusSeconds(30), true));
+                .isEqualTo(
+                        new DataAtRisk(
+                                0,
+                                POWER_OFF.minusSeconds(30),
+                                true,
+                                new LastContact("cluster1", POWER_OFF, true)));
         assertThat(ready(layout).reason()).isEqualTo("ConfirmationNeeded");
         assertThat(ready(layout).message())
                 .startsWith("cluster1 is unreachable")
-                .endsWith("Data loss: unknown (last in sync at 2026-11-21 09:59:10 UTC)");
+                .endsWith(
+                        "Data loss: none if cluster1 lost power at 2026-11-21 09:59:40 UTC; if it kept running, its writes since 2026-11-21 09:59:10 UTC");
         assertThat(tolerates(layout).status()).isEqualTo("Unknown");
 
         Condition proven = ready(new Layout("a1 b1 b2:tb").powerOff(POWER_OFF));

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,13 @@ final class FailoverConditions {
     static boolean isHeld(FailoverStatus status) {
         return status.conditions() != null
                 && status.conditions().stream().anyMatch(c -> c.type().equals(HELD));
+    }
+
+    static Optional<Instant> heldSince(FailoverStatus status) {
+        return Objects.requireNonNullElse(status.conditions(), List.<Condition>of()).stream()
+                .filter(c -> c.type().equals(HELD))
+                .findFirst()
+                .map(Condition::lastTransitionTime);
     }
 
     private void update(FailoverState next, Progress progress, String source) {

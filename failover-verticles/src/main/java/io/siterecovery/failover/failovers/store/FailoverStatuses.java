@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,20 @@ final class FailoverStatuses {
                         recalled(plan, was)),
                 FailoverConditions.of(stored, next, progress, now),
                 result(stored.order(), next, loss),
-                orderedBy(before, progress));
+                orderedBy(before, progress),
+                heldSeconds(before, next, now),
+                progress.estimate());
+    }
+
+    /** Adds a hold when it ends, so that estimates can leave it out. */
+    private static @Nullable Double heldSeconds(
+            FailoverStatus before, FailoverState next, Instant now) {
+        Optional<Instant> since = FailoverConditions.heldSince(before);
+        if (since.isEmpty() || (next instanceof Proving proving && proving.held())) {
+            return before.heldSeconds();
+        }
+        return Objects.requireNonNullElse(before.heldSeconds(), 0.0)
+                + Duration.between(since.get(), now).toMillis() / 1000.0;
     }
 
     /** A dry run lists the VMs that would not be recovered, so that users know in advance. */
@@ -175,16 +189,23 @@ final class FailoverStatuses {
      */
     static @Nullable DataLoss loss(FailoverStatus before, FailoverState next, Progress progress) {
         return progress.loss() != null
-                ? dataLoss(progress.loss())
+                ? dataLoss(progress.loss(), next instanceof Granting)
                 : next instanceof RollingBack ? null : before.dataLoss();
     }
 
-    private static DataLoss dataLoss(LossEstimate loss) {
+    /**
+     * @param real false for a dry run, which leaves nothing to measure
+     */
+    private static DataLoss dataLoss(LossEstimate loss, boolean real) {
         return new DataLoss(
                 loss.outcome().value(),
                 loss.bytes().orElse(null),
                 loss.inSyncAt().orElse(null),
-                loss.volumes());
+                loss.volumes(),
+                loss.countedBytes() == 0 ? null : loss.countedBytes(),
+                loss.lastContact().orElse(null),
+                real && loss.outcome() == LossEstimate.Outcome.UNKNOWN ? DataLoss.PENDING : null,
+                null);
     }
 
     /** The message for a state, including the data loss and what is blocking progress. */

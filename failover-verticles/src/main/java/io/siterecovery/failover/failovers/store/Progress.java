@@ -1,6 +1,7 @@
 package io.siterecovery.failover.failovers.store;
 
 import io.siterecovery.failover.core.proof.LossEstimate;
+import io.siterecovery.model.FailoverStatus.Estimate;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param blockedBy what is blocking the current step; empty if nothing is
  * @param client the client that set {@code force}, once known
  * @param requestedBy the requester, once an API server has verified the name
+ * @param estimate the expected duration; only for a dry run
  */
 public record Progress(
         List<MemberProgress> members,
@@ -23,7 +25,8 @@ public record Progress(
         @Nullable LossEstimate loss,
         String blockedBy,
         @Nullable String client,
-        @Nullable String requestedBy) {
+        @Nullable String requestedBy,
+        @Nullable Estimate estimate) {
 
     public Progress(
             List<MemberProgress> members,
@@ -31,7 +34,7 @@ public record Progress(
             @Nullable String fence,
             @Nullable LossEstimate loss,
             String blockedBy) {
-        this(members, closedEpoch, fence, loss, blockedBy, null, null);
+        this(members, closedEpoch, fence, loss, blockedBy, null, null, null);
     }
 
     public static final Progress NONE = new Progress(List.of(), null, null, null, "");
@@ -43,6 +46,21 @@ public record Progress(
 
     public Progress of(Optional<String> user) {
         return new Progress(
-                members, closedEpoch, fence, loss, blockedBy, client, user.orElse(requestedBy));
+                members,
+                closedEpoch,
+                fence,
+                loss,
+                blockedBy,
+                client,
+                user.orElse(requestedBy),
+                estimate);
+    }
+
+    public static Progress forecast(
+            List<MemberProgress> members,
+            Optional<LossEstimate> loss,
+            Optional<Estimate> estimate) {
+        return new Progress(
+                members, null, null, loss.orElse(null), "", null, null, estimate.orElse(null));
     }
 }

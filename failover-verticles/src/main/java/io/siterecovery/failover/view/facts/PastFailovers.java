@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.group.model.FailoverDurations;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,7 +34,7 @@ final class PastFailovers {
         }
         if (fact instanceof CustomResourceFact failover && counts(failover)) {
             GroupId group = GroupId.parse(failover.status().at("/operation/group").asText());
-            Move move = new Move(group, took(failover.status().path("durations")));
+            Move move = new Move(group, took(failover));
             moves.put(key.name(), move);
             byGroup.computeIfAbsent(group, _ -> new HashMap<>()).put(key.name(), move.took());
         }
@@ -54,11 +56,19 @@ final class PastFailovers {
                 && !status.path("durations").path("StoppingVMs").isMissingNode();
     }
 
-    private static Duration took(JsonNode durations) {
-        double seconds = 0;
-        for (JsonNode step : durations) {
-            seconds += step.asDouble();
-        }
-        return Duration.ofMillis(Math.round(seconds * 1000));
+    /** Without the waits for a user, for the turn in a run, and in the queue. */
+    private static Duration took(CustomResourceFact failover) {
+        JsonNode durations = failover.status().path("durations");
+        // Earlier releases did not record how long a run held its failovers.
+        double unrecorded =
+                failover.meta().annotations().containsKey(ApiGroups.RUN_UID)
+                        ? durations.path(FailoverStep.PROVING.value()).asDouble()
+                        : 0;
+        double seconds =
+                durations.valueStream().mapToDouble(JsonNode::asDouble).sum()
+                        - durations.path(FailoverStep.CHECKING_SAFETY.value()).asDouble()
+                        - durations.path(FailoverStep.AWAITING_OPERATOR.value()).asDouble()
+                        - failover.status().path("heldSeconds").asDouble(unrecorded);
+        return Duration.ofMillis(Math.max(0, Math.round(seconds * 1000)));
     }
 }

@@ -149,7 +149,8 @@ class FailoverStatusesTest {
     @Test
     void the_status_names_the_client_that_set_force() {
         begin("Admission");
-        Progress ordered = new Progress(List.of(), 2L, null, null, "", "kubectl-create", null);
+        Progress ordered =
+                new Progress(List.of(), 2L, null, null, "", "kubectl-create", null, null);
         store(new Granting(plan(), CLOSED_AT, Rule.F, LATER), ordered);
         store(new StartingVms(plan(), LATER), ordered);
         assertThat(condition("SafetyOverridden").message())

@@ -1,11 +1,12 @@
 package io.siterecovery.failover.core.group.model;
 
+import io.siterecovery.model.FailoverStatus.Estimate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * How long the completed planned failovers of a group took.
+ * How long the completed planned failovers of a group took, without waits for users.
  *
  * @param durations the durations, in any order
  */
@@ -17,17 +18,15 @@ public record FailoverDurations(List<Duration> durations) {
         durations = durations.stream().sorted().toList();
     }
 
-    /** A user-facing estimate; empty if the group has never failed over. */
-    public Optional<String> estimate() {
-        return durations.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "%s, 95th percentile %s (based on %d %s)"
-                                .formatted(
-                                        text(at(0.5)),
-                                        text(at(0.95)),
+    /** Empty if the group has never failed over. */
+    public Optional<Estimate> estimate() {
+        return median().map(
+                        median ->
+                                new Estimate(
+                                        seconds(median),
+                                        seconds(at(0.95)),
                                         durations.size(),
-                                        durations.size() == 1 ? "failover" : "failovers"));
+                                        Estimate.FAILOVERS));
     }
 
     /** The median duration; empty if the group has never failed over. */
@@ -40,8 +39,7 @@ public record FailoverDurations(List<Duration> durations) {
         return durations.get(Math.max(0, rank - 1));
     }
 
-    private static String text(Duration duration) {
-        long seconds = Math.max(1, Math.round(duration.toMillis() / 1000.0));
-        return seconds < 120 ? seconds + " s" : (seconds + 59) / 60 + " min";
+    private static long seconds(Duration duration) {
+        return Math.max(1, Math.round(duration.toMillis() / 1000.0));
     }
 }

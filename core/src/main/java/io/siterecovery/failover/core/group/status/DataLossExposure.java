@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
+import io.siterecovery.failover.core.proof.LastContacts;
 import io.siterecovery.failover.core.proof.ResourceOutlook;
 import io.siterecovery.failover.core.proof.ResourceOutlook.Lag;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
@@ -34,7 +35,10 @@ final class DataLossExposure {
         return new DataAtRisk(
                 ReplicationHealth.roundedUp(lags.stream().mapToLong(Lag::measured).sum()),
                 since.filter(_ -> allResolved).orElse(null),
-                true);
+                true,
+                LastContacts.together(lags.stream().map(Lag::lastContact).toList())
+                        .filter(_ -> allResolved)
+                        .orElse(null));
     }
 
     private DataLossExposure() {}

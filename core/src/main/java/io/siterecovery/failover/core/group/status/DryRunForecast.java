@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.power.IdleVms;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus.Estimate;
 import io.siterecovery.model.FailoverStatus.Forecast;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.util.List;
@@ -117,6 +118,10 @@ public final class DryRunForecast {
      */
     public Optional<FailoverPlan> widestPlan() {
         return confirmed;
+    }
+
+    public Optional<Estimate> estimate() {
+        return new TestHistory(group).estimate();
     }
 
     public List<MemberProgress> members() {

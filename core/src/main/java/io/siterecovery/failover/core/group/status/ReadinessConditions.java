@@ -147,10 +147,9 @@ record ReadinessConditions(
     /** Remarks that a dry run reports in addition. */
     List<String> remarks() {
         List<String> remarks = findings();
-        observed.past()
+        new TestHistory(observed)
                 .estimate()
-                .or(() -> new TestHistory(observed).estimate())
-                .ifPresent(e -> remarks.add("estimate: " + e));
+                .ifPresent(e -> remarks.add("estimate: " + e.described()));
         return remarks;
     }
 

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.testfailover.CronSchedule;
 import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.FailoverStatus.Estimate;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import java.time.Duration;
@@ -60,13 +61,21 @@ public final class TestHistory {
                         : later.recoverySeconds());
     }
 
-    /** The VM start time measured by a test, for a group that has never failed over. */
-    Optional<String> estimate() {
-        return last().flatMap(test -> Optional.ofNullable(test.recoverySeconds()))
-                .map(
-                        seconds ->
-                                Math.max(1, seconds)
-                                        + " s, VM start only (based on a test failover)");
+    /** For a group that has never failed over, the VM start time that a test has measured. */
+    Optional<Estimate> estimate() {
+        return observed.past()
+                .estimate()
+                .or(
+                        () ->
+                                last().map(LastTest::recoverySeconds)
+                                        .map(seconds -> Math.max(1, seconds))
+                                        .map(
+                                                seconds ->
+                                                        new Estimate(
+                                                                seconds,
+                                                                seconds,
+                                                                1,
+                                                                Estimate.TEST)));
     }
 
     /**
