@@ -1556,4 +1556,147 @@ spec:
               needsConfirmation:
                 description: "True if the heartbeat was missing for 5 minutes, as after a restore of the quorum cluster. The run does nothing until it is confirmed or cancelled."
                 type: boolean
+              reportVersion:
+                description: "Version of the run's report, set when the run finishes. Unset means 1."
+                type: integer
+                format: int32
+                minimum: 1
+              outcomes:
+                description: "Result of each VM, by group."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    group:
+                      description: "The ProtectionGroup, as <namespace>/<name>."
+                      type: string
+                      maxLength: 256
+                    total:
+                      description: Number of VMs.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                    succeeded:
+                      description: "Number of VMs that were recovered, or passed the test or dry run."
+                      type: integer
+                      format: int32
+                      minimum: 0
+                    virtualMachines:
+                      description: Result of each VM. Unset if the run has too many VMs to list them all.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            description: Name of the VM.
+                            type: string
+                            maxLength: 253
+                          result:
+                            description: "Running or Stopped: the VM was recovered, and is Stopped if it was meant to be off. AtTarget: it was at the target already. Passed, Failed and NotTested apply to tests and dry runs."
+                            type: string
+                            enum:
+                            - Running
+                            - Stopped
+                            - AtTarget
+                            - NotRecovered
+                            - RolledBack
+                            - Passed
+                            - Failed
+                            - NotTested
+                          message:
+                            description: "What was checked, or why the VM failed."
+                            type: string
+                            maxLength: 512
+                        required:
+                        - name
+                        - result
+                      maxItems: 256
+                    confirmedBy:
+                      description: "Who confirmed that unreachable nodes of the source were off: a user, or the nodes' out-of-service taint."
+                      type: string
+                      enum:
+                      - User
+                      - OutOfServiceTaint
+                    lossyFailovers:
+                      description: UIDs of the group's Failovers that may have lost data.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 64
+                      maxItems: 16
+                  required:
+                  - group
+                  - total
+                  - succeeded
+                maxItems: 256
+              plans:
+                description: "In the recovery of a site, the result of each plan that it followed."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    plan:
+                      description: Name of the RecoveryPlan.
+                      type: string
+                      maxLength: 253
+                    run:
+                      description: Name of the plan's RecoveryRun.
+                      type: string
+                      maxLength: 253
+                    result:
+                      description: Outcome of that run.
+                      type: string
+                      enum:
+                      - Verified
+                      - Unverified
+                      - Partial
+                      - RolledBack
+                      - Refused
+                      - Ready
+                    objectiveSeconds:
+                      description: "Recovery time objective of the plan, in seconds."
+                      type: integer
+                      format: int32
+                    rtoSeconds:
+                      description: "Recovery time of that run, in seconds. Unset if it did not restore the service."
+                      type: integer
+                      format: int64
+                    skippedApprovals:
+                      description: Approvals that the run reached and went on without.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 63
+                      maxItems: 64
+                  required:
+                  - plan
+                  - run
+                  - result
+                maxItems: 256
+              measuredLosses:
+                description: "Data loss that was measured when the source returned. It is added after the run has finished, and is not covered by the report's digest."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    failoverUid:
+                      description: UID of the Failover.
+                      type: string
+                      maxLength: 64
+                    dataLoss:
+                      description: Whether writes are missing at the target.
+                      type: string
+                      enum:
+                      - NoLoss
+                      - Lossy
+                      - Unknown
+                    dataLossDetail:
+                      description: Which writes are missing.
+                      type: string
+                      maxLength: 1024
+                  required:
+                  - failoverUid
+                  - dataLoss
+                  - dataLossDetail
+                maxItems: 512
     storage: true

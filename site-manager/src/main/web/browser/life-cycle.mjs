@@ -33,6 +33,8 @@ const runningVms = async (cluster, namespace) =>
     .map((vmi) => vmi.metadata.name)
     .sort();
 
+const MARKUP = '<img src=x onerror=alert(1)> <b>drill</b> &amp;';
+
 const tab = (page, name) => page.getByRole('tab', { name }).click();
 const link = (page, name) => page.getByRole('main').getByRole('link', { name, exact: true }).first().click();
 
@@ -198,11 +200,18 @@ const steps = {
     await inspect(page, 'test-dialog');
     await submit(page, 'Start test');
     await row(page, 'default/crm', 'Passed').waitFor();
+    await see(page, 'In namespace dr-test-isolated on cluster2');
     await inspect(page, 'tests');
+    await page.getByRole('link', { name: /^View the test/ }).click();
+    await see(page, 'The test VMs are kept in namespace dr-test-isolated on cluster2.');
+    await row(page, 'vm-database', 'Passed').waitFor();
+    await inspect(page, 'test-report');
+    assert.match(await download(page, page.getByRole('link', { name: 'Download report' })), /vm-web-server/);
     await click(page, 'Clean up');
     await inspect(page, 'clean-up-dialog', ['desktop']);
     await submit(page, 'Clean up');
-    await see(page, 'No test failovers');
+    await see(page, 'The test VMs were removed at');
+    assert.deepEqual(await runningVms('cluster2', 'dr-test-isolated'), []);
   },
 
   async failBack(page) {
@@ -300,9 +309,16 @@ const steps = {
   },
 
   async runPlan(page) {
+    await visit(page, 'Protection groups');
+    await rowAction(page, 'crm', 'Test failover');
+    await page.getByLabel('Keep the test VMs').check();
+    await submit(page, 'Start test');
+    await row(page, 'Passed', 'In namespace dr-test-isolated').waitFor();
     await visit(page, 'Recovery plans');
     await rowAction(page, 'shop', 'Run');
     await see(page, '4 VMs can fail over without data loss');
+    await see(page, 'failing over default/crm removes its test VMs in namespace dr-test-isolated on cluster2');
+    await page.getByLabel('Reason').fill(MARKUP);
     await inspect(page, 'run-dialog');
     await submit(page, 'Run plan');
     await see(page, 'check-database is waiting for approval');
@@ -318,7 +334,14 @@ const steps = {
     const report = await download(page, page.getByRole('link', { name: 'Download report' }));
     assert.match(report, /database is consistent/);
     assert.equal((await stored('cluster3', 'recoveryruns -n dr-prod')).items.length, 1, 'the dry run was deleted');
+    assert.doesNotMatch(report, /<img/);
     await inspect(page, 'run-completed');
+    await link(page, 'View report');
+    await see(page, 'Recovered 4 of 4 VMs on cluster2.');
+    await see(page, 'Recovery time objective met');
+    await see(page, MARKUP);
+    await row(page, 'vm-database', 'Recovered and running').waitFor();
+    await inspect(page, 'run-report');
     assert.deepEqual(await runningVms('cluster2', 'default'), ['vm-database', 'vm-web-server']);
     await visit(page, 'Recovery plans');
     await inspect(page, 'plans');

@@ -11,6 +11,9 @@ export function pathsOf(deployment: string) {
     newPlan: `${overview}/plans/~new`,
     plan: (name: string) => `${overview}/plans/${name}`,
     run: (name: string) => `${overview}/runs/${name}`,
+    runReport: (name: string) => `${overview}/runs/${name}/report`,
+    /** A test's key is `<cluster>/<namespace>/<name>`. */
+    test: (key: string) => `${overview}/tests/${key}`,
     operations: `${overview}/operations`,
     failover: (name: string) => `${overview}/failovers/${name}`,
     sites: `${overview}/sites`,

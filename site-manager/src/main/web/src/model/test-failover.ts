@@ -12,6 +12,8 @@ export interface TestFailover {
   requestedAt: number;
   /** Whether test VMs or disks still exist. */
   hasCopies: boolean;
+  /** The namespace of the test VMs. */
+  testNamespace: string;
   /** Only a test that was requested on the quorum cluster can be deleted from the console. */
   onQuorum: boolean;
   status: Status<'TestFailover'>;
@@ -32,6 +34,12 @@ function verdictOf({ result, phase, report }: Status<'TestFailover'>): Verdict {
   return { tone: 'progress', label: PHASES[phase ?? ''] ?? 'Pending' };
 }
 
+export function testVmVerdict(state: string): Verdict {
+  if (state === 'Verified') return { tone: 'success', label: 'Passed' };
+  if (state === 'Failed') return { tone: 'danger', label: 'Failed' };
+  return { tone: state === 'Waiting' ? 'neutral' : 'progress', label: state };
+}
+
 export const testOf = ({
   cluster,
   namespace,
@@ -45,6 +53,7 @@ export const testOf = ({
   isOpen: !status.result,
   requestedAt: parseTime(meta?.createdAt) ?? 0,
   hasCopies: !!status.startedAt && !status.removedAt,
+  testNamespace: spec.testNamespace ?? 'dr-test-isolated',
   onQuorum: cluster === QUORUM,
   status,
 });

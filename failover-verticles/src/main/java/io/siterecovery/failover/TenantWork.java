@@ -29,6 +29,7 @@ import io.siterecovery.failover.groups.ReplicaAffinities;
 import io.siterecovery.failover.groups.Selectors;
 import io.siterecovery.failover.guard.StartGuards;
 import io.siterecovery.failover.history.History;
+import io.siterecovery.failover.plans.MeasuredLosses;
 import io.siterecovery.failover.plans.RecoveryPlans;
 import io.siterecovery.failover.plans.RecoveryRuns;
 import io.siterecovery.failover.plans.ScheduledRuns;
@@ -171,6 +172,7 @@ public final class TenantWork {
                         new InvalidGroupReports(services),
                         new RecoveryRuns(services),
                         new RecoveryPlans(services),
+                        new MeasuredLosses(services),
                         new ScheduledRuns(services),
                         new History(services),
                         new RestoredClusters(services));

@@ -71,6 +71,7 @@ public final class Pgctl implements Callable<Integer> {
         all.put("kubeconfig", KubeconfigCommand::new);
         all.put("completion", CompletionCommand::new);
         all.put("test", TestCommand::new);
+        all.put("test-report", TestReportCommand::new);
         all.put("protect", ProtectCommand::new);
         all.put("version", VersionCommand::new);
         return all;

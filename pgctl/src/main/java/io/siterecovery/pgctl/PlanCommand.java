@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.ReportDocument;
 import io.siterecovery.model.ReportPage;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.RunReport;
@@ -249,7 +250,10 @@ final class PlanCommand implements Callable<Integer> {
                 .terminal()
                 .document(
                         switch (format) {
-                            case HTML -> ReportPage.of(report);
+                            case HTML ->
+                                    ReportPage.render(
+                                            ReportDocument.of(
+                                                    report, run.status().measuredLosses()));
                             case JSON -> report.json().stripTrailing();
                         });
         return 0;

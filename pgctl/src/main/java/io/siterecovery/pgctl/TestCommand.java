@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
@@ -79,7 +80,24 @@ final class TestCommand implements Callable<Integer> {
             terminal.println("  Check progress:  " + kubectl + " get" + resource);
             return Outcome.TIMED_OUT.code();
         }
-        return ended(terminal, end.get(), kubectl + " delete" + resource);
+        int code = ended(terminal, end.get());
+        terminal.println(
+                "  Save the report:  "
+                        + clusters.scoped("pgctl test-report " + name)
+                        + " > report.html");
+        JsonNode status = end.get();
+        if (keep
+                && status.hasNonNull("cluster")
+                && !status.has("removedAt")
+                && !status.path("phase").asText().equals("CleaningUp")) {
+            terminal.println(
+                    "  List the test VMs:  "
+                            + kubectl
+                            + " get vm -n "
+                            + TestFailoverSpec.DEFAULT_NAMESPACE);
+            terminal.println("  Remove the test VMs:  " + kubectl + " delete" + resource);
+        }
+        return code;
     }
 
     /** The cluster on which the group is not active. */
@@ -134,7 +152,7 @@ final class TestCommand implements Callable<Integer> {
         }
     }
 
-    private int ended(Terminal terminal, JsonNode status, String removal) {
+    private int ended(Terminal terminal, JsonNode status) {
         boolean works = status.path("result").asText().equals("Succeeded");
         status.path("virtualMachines").forEach(vm -> line(terminal, "", vm));
         status.at("/report/probes").forEach(probe -> line(terminal, "probe ", probe));
@@ -144,9 +162,7 @@ final class TestCommand implements Callable<Integer> {
         } else {
             terminal.failure(message);
         }
-        if (keep && status.hasNonNull("cluster")) {
-            terminal.println("  Remove the test VMs:  " + removal);
-        }
+
         return works ? Outcome.SUCCEEDED.code() : Outcome.REFUSED.code();
     }
 }

@@ -79,13 +79,87 @@ public record RecoveryRunStatus(
                 @Nullable Instant heartbeatAt,
         @Schema(
                         "True if the heartbeat was missing for 5 minutes, as after a restore of the quorum cluster. The run does nothing until it is confirmed or cancelled.")
-                @Nullable Boolean needsConfirmation) {
+                @Nullable Boolean needsConfirmation,
+        @Schema(
+                        value =
+                                "Version of the run's report, set when the run finishes. Unset means 1.",
+                        min = 1)
+                @Nullable Integer reportVersion,
+        @Schema(value = "Result of each VM, by group.", maxItems = RecoveryPlanSpec.MAX_GROUPS)
+                @Nullable List<GroupOutcome> outcomes,
+        @Schema(
+                        value =
+                                "In the recovery of a site, the result of each plan that it followed.",
+                        maxItems = RecoveryPlanSpec.MAX_GROUPS)
+                @Nullable List<PlanOutcome> plans,
+        @Schema(
+                        value =
+                                "Data loss that was measured when the source returned. It is added after the run has finished, and is not covered by the report's digest.",
+                        maxItems = MAX_MEASURED_LOSSES)
+                @Nullable List<GroupOutcome.MeasuredLoss> measuredLosses) {
 
     public static final int MAX_DECISIONS = 256;
     public static final int MAX_EARLIER_ATTEMPTS = 128;
     public static final int MAX_SUSPENDED = 256;
     public static final int MAX_WARNINGS = 32;
     public static final int MAX_STEP_MESSAGE = 1024;
+    public static final int MAX_MEASURED_LOSSES = 512;
+
+    public RecoveryRunStatus(
+            @Nullable Long observedGeneration,
+            @Nullable Phase phase,
+            @Nullable String state,
+            @Nullable Result result,
+            @Nullable String message,
+            @Nullable String failure,
+            @Nullable String requestedBy,
+            @Nullable Plan plan,
+            @Nullable String sourceCluster,
+            @Nullable String targetCluster,
+            @Nullable Force force,
+            @Nullable Instant startedAt,
+            @Nullable Instant outageSince,
+            @Nullable Instant committedAt,
+            @Nullable Instant finishedAt,
+            @Nullable Long rtoSeconds,
+            @Nullable List<Step> steps,
+            @Nullable List<Decision> decisions,
+            @Nullable List<Step> earlierAttempts,
+            @Nullable List<String> suspended,
+            @Nullable Instant releasedAt,
+            @Nullable List<String> warnings,
+            @Nullable Instant heartbeatAt,
+            @Nullable Boolean needsConfirmation) {
+        this(
+                observedGeneration,
+                phase,
+                state,
+                result,
+                message,
+                failure,
+                requestedBy,
+                plan,
+                sourceCluster,
+                targetCluster,
+                force,
+                startedAt,
+                outageSince,
+                committedAt,
+                finishedAt,
+                rtoSeconds,
+                steps,
+                decisions,
+                earlierAttempts,
+                suspended,
+                releasedAt,
+                warnings,
+                heartbeatAt,
+                needsConfirmation,
+                null,
+                null,
+                null,
+                null);
+    }
 
     public enum Phase {
         CHECKING,

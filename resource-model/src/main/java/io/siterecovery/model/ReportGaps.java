@@ -7,16 +7,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a run did not test. An auditor must not have to infer it from what is absent. */
+/**
+ * What a run did not test. An auditor must not have to infer it from what is absent. The digest
+ * covers these sentences, so a change of wording needs a new report version.
+ */
 final class ReportGaps {
 
     private final RecoveryRunSpec spec;
     private final RecoveryRunStatus status;
+    private final boolean isVersion1;
     private final List<String> gaps = new ArrayList<>();
 
     private ReportGaps(RecoveryRunSpec spec, RecoveryRunStatus status) {
         this.spec = spec;
         this.status = status;
+        this.isVersion1 = status.reportVersion() == null;
     }
 
     static List<String> of(RecoveryRunSpec spec, RecoveryRunStatus status) {
@@ -40,7 +45,10 @@ final class ReportGaps {
                             .formatted(status.targetCluster()));
         }
         if (plan.stepsToVerify().isEmpty()) {
-            gaps.add("Whether the service answers: the run had no verify step.");
+            gaps.add(
+                    status.plans() == null
+                            ? "Whether the service answers: the run had no verify step."
+                            : "Whether services answer, beyond what their plans verified.");
         }
         List<String> afterRollback =
                 plan.stepsAfterRollback().stream().map(RecoveryPlanSpec.Step::name).toList();
@@ -59,9 +67,23 @@ final class ReportGaps {
                         step.isGroup()
                                 && step.state() == StepState.SUCCEEDED
                                 && step.child() == null);
+        List<String> byTaint =
+                RunReport.orEmpty(status.outcomes()).stream()
+                        .filter(
+                                group ->
+                                        !isVersion1
+                                                && group.confirmedBy()
+                                                        == GroupOutcome.Confirmation
+                                                                .OUT_OF_SERVICE_TAINT)
+                        .map(GroupOutcome::group)
+                        .toList();
         add(
-                "That the source had stopped writing, which the requester confirmed for",
-                step -> "F".equals(step.rule()));
+                "That the source had stopped writing, which %s confirmed for"
+                        .formatted(isVersion1 ? "the requester" : "an operator"),
+                step -> "F".equals(step.rule()) && !byTaint.contains(step.name()));
+        add(
+                "That the source had stopped writing, which was assumed from nodes marked as out of service for",
+                step -> byTaint.contains(step.name()));
     }
 
     private void ofItsType() {

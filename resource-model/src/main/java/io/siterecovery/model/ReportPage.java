@@ -1,18 +1,12 @@
 package io.siterecovery.model;
 
-import io.siterecovery.model.RecoveryRunStatus.Step;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import io.siterecovery.model.ReportDocument.Cell;
+import io.siterecovery.model.ReportDocument.Finding;
+import io.siterecovery.model.ReportDocument.Section;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.Yaml;
 
 /**
  * A report as one HTML page that can be archived and printed: it loads nothing and runs no script.
@@ -34,127 +28,92 @@ public final class ReportPage {
             td, li, p { white-space: pre-wrap; overflow-wrap: break-word; }
             td:last-child { overflow-wrap: anywhere; }
             tr { break-inside: avoid; }
-            th[scope=row] { width: 12rem; }
-            pre { background: #f4f4f4; padding: 1rem; white-space: pre-wrap; }
-            .result { padding: .75rem 1rem; border-left: 5px solid #b1380b; background: #f4f4f4; }
-            .Verified, .Ready { border-color: #3d7317; }
-            .Unverified { border-color: #dca614; }
-            .bar { display: block; height: .8rem; min-width: 2px; margin-top: .3rem; background: #8a8d90; print-color-adjust: exact; }
-            .track { display: block; width: 10rem; }
-            .Succeeded { background: #3d7317; }
-            .Failed, .Unknown { background: #b1380b; }
+            th[scope=row] { width: 14rem; }
+            .finding { margin: .5rem 0; padding: .6rem 1rem; border-left: 5px solid var(--tone); background: #f4f4f4; }
+            .finding strong { display: block; }
+            td[class] { color: var(--tone); font-weight: 600; }
+            .success { --tone: #3d7317; }
+            .warning { --tone: #8a5a00; }
+            .danger { --tone: #b1380b; }
+            .neutral { --tone: #5f6265; }
             </style>
             """;
 
-    private static final Map<String, String> RULES =
-            Map.of(
-                    "P",
-                    "P: planned shutdown",
-                    "R",
-                    "R: source reachable",
-                    "Q",
-                    "Q: DRBD quorum",
-                    "F",
-                    "F: confirmed by the requester");
-    private static final Map<String, String> LOSSES =
-            Map.of("NoLoss", "none", "Lossy", "writes were lost", "Unknown", "unknown");
-
-    /** Markup of this page. Every other value is escaped on its way in. */
-    private record Html(String markup) {}
-
-    private final RunReport report;
-    private final StringBuilder page = new StringBuilder(HEAD);
-
-    private ReportPage(RunReport report) {
-        this.report = report;
-    }
-
+    /** The page of a run, without the losses that were measured after it ended. */
     public static String of(RunReport report) {
-        return new ReportPage(report).write();
+        return render(ReportDocument.of(report, null));
     }
 
-    private String write() {
-        add(element("title", "Recovery report: " + report.run()));
-        add(element("h1", "Recovery report: " + report.run()));
-        add(
-                new Html(
-                        "<p class=\"result %s\">%s %s</p>"
-                                .formatted(
-                                        report.state().equals("Completed") ? report.result() : "",
-                                        element("strong", report.result() + ":").markup(),
-                                        escape(report.message()))));
-        summary();
-        list("Not tested", report.notTested());
-        list("Warnings", report.warnings());
-        table(
-                "Steps",
-                List.of("Stage", "Step", "Attempt", "State", "Duration", "Timeline", "Outcome"),
-                attempts()
-                        .map(
-                                step ->
-                                        cells(
-                                                step.stage(),
-                                                step.name(),
-                                                step.attempt() == 0 ? null : step.attempt(),
-                                                step.state(),
-                                                step.seconds() == null
-                                                        ? null
-                                                        : String.format(
-                                                                Locale.ROOT,
-                                                                "%.1fs",
-                                                                step.seconds()),
-                                                bar(step),
-                                                step.message())));
-        table(
-                "Data protection",
-                List.of(
-                        "Group",
-                        "Attempt",
-                        "Replication verified by rule",
-                        "Data loss",
-                        "Safety overrides"),
-                attempts()
-                        .filter(
-                                step ->
-                                        step.isGroup()
-                                                && step.attempt() > 0
-                                                && (step.rule() != null || step.dataLoss() != null))
-                        .map(
-                                step ->
-                                        cells(
-                                                step.name(),
-                                                step.attempt(),
-                                                step.rule() == null
-                                                        ? null
-                                                        : RULES.getOrDefault(
-                                                                step.rule(), step.rule()),
-                                                step.dataLossDetail() == null
-                                                        ? loss(step.dataLoss())
-                                                        : step.dataLossDetail(),
-                                                Objects.requireNonNullElse(
-                                                        step.overrides(), "none"))));
-        table(
-                "Decisions",
-                List.of("Time", "Step", "Attempt", "Action", "User", "Reason"),
-                report.decisions().stream()
-                        .map(
-                                one ->
-                                        cells(
-                                                time(one.at()),
-                                                one.step(),
-                                                one.attempt(),
-                                                one.action(),
-                                                user(one.user()),
-                                                one.reason())));
-        list("VMs suspended to make room", report.suspended());
-        if (report.plan() != null) {
-            add(element("h2", "Plan, as resolved when the run started"));
-            add(element("pre", yaml(report.plan())));
-        }
-        return page.append("</html>").toString();
+    public static String render(ReportDocument document) {
+        return HEAD
+                + String.join(
+                        "\n",
+                        text("title", document.title()),
+                        text("h1", document.title()),
+                        each(document.findings(), ReportPage::finding),
+                        each(document.sections(), ReportPage::section),
+                        "</html>");
     }
 
-    /** A duration as reports and pgctl print it, such as 45s, 5m00s or 1h02m03s. */
+    private static String finding(Finding finding) {
+        return "<p class=\"finding %s\"><strong>%s</strong>%s</p>"
+                .formatted(
+                        finding.tone(),
+                        escape(finding.text()),
+                        finding.detail() == null ? "" : escape(finding.detail()));
+    }
+
+    private static String section(Section section) {
+        List<List<Cell>> rows = section.rows();
+        String body =
+                switch (section.layout()) {
+                    case FACTS -> tag("table", each(rows, ReportPage::fact));
+                    case LIST -> tag("ul", each(rows, row -> text("li", row.getFirst().text())));
+                    case TABLE ->
+                            tag("table", head(section.columns()) + each(rows, ReportPage::row));
+                };
+        return text("h2", section.title()) + "\n" + body;
+    }
+
+    private static String fact(List<Cell> row) {
+        return "<tr><th scope=\"row\">%s</th>%s</tr>"
+                .formatted(escape(row.getFirst().text()), cell(row.getLast()));
+    }
+
+    private static String head(List<String> columns) {
+        return tag("thead", tag("tr", each(columns, column -> text("th", column))));
+    }
+
+    private static String row(List<Cell> cells) {
+        return tag("tr", each(cells, ReportPage::cell));
+    }
+
+    private static String cell(Cell cell) {
+        return cell.tone() == null
+                ? text("td", cell.text())
+                : "<td class=\"%s\">%s</td>".formatted(cell.tone(), escape(cell.text()));
+    }
+
+    private static <T> String each(List<T> parts, Function<T, String> markup) {
+        return parts.stream().map(markup).collect(Collectors.joining("\n"));
+    }
+
+    private static String text(String tag, String text) {
+        return tag(tag, escape(text));
+    }
+
+    private static String tag(String tag, String markup) {
+        return "<%1$s>%2$s</%1$s>".formatted(tag, markup);
+    }
+
+    private static String escape(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&quot;");
+    }
+
+    /** A duration as pgctl prints it, such as 45s, 5m00s or 1h02m03s. */
     public static String duration(long seconds) {
         if (seconds < 60) {
             return seconds + "s";
@@ -169,174 +128,5 @@ public final class ReportPage {
                         seconds % 60);
     }
 
-    private static String yaml(Record plan) {
-        DumperOptions options = new DumperOptions();
-        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
-        return new Yaml(options)
-                .dump(ResourceJson.mapper().convertValue(ResourceJson.write(plan), Object.class))
-                .stripTrailing();
-    }
-
-    private void summary() {
-        page.append("<table>\n");
-        fact("Deployment", report.deployment());
-        fact("Plan", report.planName());
-        fact("Type", report.type() + (report.dryRun() ? ", dry run" : ""));
-        fact(
-                "Direction",
-                report.targetCluster() == null
-                        ? null
-                        : report.sourceCluster() + " to " + report.targetCluster());
-        fact("Requested by", user(report.requestedBy()));
-        fact("Reason", report.reason());
-        fact("Started", time(report.startedAt()));
-        fact("Recovery time counts from", time(report.outageSince()));
-        fact("Committed", time(report.committedAt()));
-        fact("Finished", time(report.finishedAt()));
-        fact("Recovery time", rto());
-        fact("Data loss", loss(report.dataLoss()));
-        fact("Run UID", report.uid());
-        fact("Digest of the JSON report", report.digest());
-        page.append("</table>\n");
-    }
-
-    private String rto() {
-        RunReport.Rto rto = report.rto();
-        String measured =
-                rto.measuredSeconds() == null
-                        ? "not measured"
-                        : duration(rto.measuredSeconds())
-                                + (rto.serviceVerified()
-                                        ? " until the service was verified"
-                                        : " until the last step ended; the service was not verified");
-        if (rto.objectiveSeconds() == null) {
-            return measured + ". No objective is set.";
-        }
-        return "%s. Objective: %s%s."
-                .formatted(
-                        measured,
-                        duration(rto.objectiveSeconds()),
-                        rto.met() == null ? "" : rto.met() ? ", met" : ", MISSED");
-    }
-
-    /** Each step, after its earlier attempts. */
-    private Stream<Step> attempts() {
-        return report.steps().stream()
-                .flatMap(
-                        step ->
-                                Stream.concat(
-                                        report.earlierAttempts().stream()
-                                                .filter(
-                                                        earlier ->
-                                                                earlier.name().equals(step.name())),
-                                        Stream.of(step)));
-    }
-
-    private @Nullable Html bar(Step step) {
-        Instant start = report.startedAt();
-        if (start == null
-                || report.finishedAt() == null
-                || step.startedAt() == null
-                || step.seconds() == null) {
-            return null;
-        }
-        double percent =
-                Math.max(1, Duration.between(start, report.finishedAt()).toMillis()) / 100.0;
-        return new Html(
-                String.format(
-                        Locale.ROOT,
-                        "<span class=\"track\"><span class=\"bar %s\" style=\"margin-left: %.1f%%; width: %.1f%%\"></span></span>",
-                        step.state(),
-                        Duration.between(start, step.startedAt()).toMillis() / percent,
-                        step.seconds() * 1000 / percent));
-    }
-
-    private static @Nullable String loss(@Nullable String verdict) {
-        return verdict == null ? null : LOSSES.getOrDefault(verdict, verdict);
-    }
-
-    private static String user(@Nullable String name) {
-        return Objects.requireNonNullElse(name, "(not verified)");
-    }
-
-    private static @Nullable String time(@Nullable Instant at) {
-        return at == null ? null : at.truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
-    private void fact(String name, @Nullable String value) {
-        if (value != null) {
-            add(
-                    new Html(
-                            "<tr><th scope=\"row\">%s</th>%s</tr>"
-                                    .formatted(escape(name), element("td", value).markup())));
-        }
-    }
-
-    private void list(String title, List<String> items) {
-        if (!items.isEmpty()) {
-            add(element("h2", title));
-            add(element("ul", join(items.stream().map(item -> element("li", item)))));
-        }
-    }
-
-    private void table(String title, List<String> headings, Stream<Html> rows) {
-        Html body = join(rows);
-        if (!body.markup().isEmpty()) {
-            add(element("h2", title));
-            add(
-                    element(
-                            "table",
-                            join(
-                                    Stream.of(
-                                            element(
-                                                    "thead",
-                                                    element(
-                                                            "tr",
-                                                            join(
-                                                                    headings.stream()
-                                                                            .map(
-                                                                                    heading ->
-                                                                                            element(
-                                                                                                    "th",
-                                                                                                    heading))))),
-                                            body))));
-        }
-    }
-
-    private static Html cells(@Nullable Object... values) {
-        return element(
-                "tr",
-                join(
-                        Stream.of(values)
-                                .map(
-                                        value ->
-                                                element(
-                                                        "td",
-                                                        Objects.requireNonNullElse(value, "-")))));
-    }
-
-    private static Html element(String tag, Object content) {
-        return new Html(
-                "<%1$s>%2$s</%1$s>"
-                        .formatted(
-                                tag,
-                                content instanceof Html(var markup)
-                                        ? markup
-                                        : escape(content.toString())));
-    }
-
-    private static Html join(Stream<Html> parts) {
-        return new Html(parts.map(Html::markup).collect(Collectors.joining("\n")));
-    }
-
-    private void add(Html html) {
-        page.append(html.markup()).append('\n');
-    }
-
-    private static String escape(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&quot;");
-    }
+    private ReportPage() {}
 }

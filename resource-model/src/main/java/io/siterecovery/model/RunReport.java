@@ -1,5 +1,6 @@
 package io.siterecovery.model;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
@@ -15,15 +16,17 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The audit report of a finished run. It follows from the RecoveryRun alone, so the control plane
  * and pgctl derive the same bytes, and the digest in the closing event vouches for a saved copy.
  *
- * @param reportVersion raised whenever the same run would give other bytes
+ * @param reportVersion the version under which the run ended. The bytes of a version never change
  * @param dataLoss the worst verdict of all groups; unset if no group was failed over
  * @param notTested what a reader must not conclude from this run
+ * @param failure unset in version 1, as are the components after it
  */
 public record RunReport(
         int reportVersion,
@@ -52,9 +55,76 @@ public record RunReport(
         List<Step> earlierAttempts,
         List<Decision> decisions,
         List<String> suspended,
-        RecoveryRunStatus.@Nullable Plan plan) {
+        RecoveryRunStatus.@Nullable Plan plan,
+        @Nullable String failure,
+        @Nullable List<GroupOutcome> outcomes,
+        @Nullable List<PlanOutcome> plans,
+        @Nullable Boolean unattended) {
 
-    private static final int VERSION = 1;
+    /** The version that a run stores when it ends. A run that has stored none has version 1. */
+    public static final int VERSION = 2;
+
+    public RunReport(
+            int reportVersion,
+            String deployment,
+            String run,
+            String uid,
+            @Nullable String planName,
+            String type,
+            boolean dryRun,
+            @Nullable String reason,
+            @Nullable String requestedBy,
+            @Nullable String sourceCluster,
+            @Nullable String targetCluster,
+            String state,
+            Result result,
+            String message,
+            @Nullable Instant startedAt,
+            @Nullable Instant outageSince,
+            @Nullable Instant committedAt,
+            @Nullable Instant finishedAt,
+            Rto rto,
+            @Nullable String dataLoss,
+            List<String> notTested,
+            List<String> warnings,
+            List<Step> steps,
+            List<Step> earlierAttempts,
+            List<Decision> decisions,
+            List<String> suspended,
+            RecoveryRunStatus.@Nullable Plan plan) {
+        this(
+                reportVersion,
+                deployment,
+                run,
+                uid,
+                planName,
+                type,
+                dryRun,
+                reason,
+                requestedBy,
+                sourceCluster,
+                targetCluster,
+                state,
+                result,
+                message,
+                startedAt,
+                outageSince,
+                committedAt,
+                finishedAt,
+                rto,
+                dataLoss,
+                notTested,
+                warnings,
+                steps,
+                earlierAttempts,
+                decisions,
+                suspended,
+                plan,
+                null,
+                null,
+                null,
+                null);
+    }
 
     /**
      * @param met unset unless there are both an objective and a measurement
@@ -77,8 +147,9 @@ public record RunReport(
         Integer objective = status.plan() == null ? null : status.plan().resolved().rtoSeconds();
         Long measured = status.rtoSeconds();
         boolean dryRun = Boolean.TRUE.equals(spec.dryRun());
+        int version = Objects.requireNonNullElse(status.reportVersion(), 1);
         return new RunReport(
-                VERSION,
+                version,
                 deployment,
                 run,
                 uid,
@@ -110,7 +181,20 @@ public record RunReport(
                 orEmpty(status.earlierAttempts()),
                 orEmpty(status.decisions()),
                 orEmpty(status.suspended()),
-                status.plan());
+                status.plan(),
+                version == 1 ? null : status.failure(),
+                version == 1 ? null : orEmpty(status.outcomes()),
+                status.plans(),
+                (version > 1 && Boolean.TRUE.equals(spec.unattended())) ? true : null);
+    }
+
+    @JsonIgnore
+    boolean isTest() {
+        return type.equals(RecoveryRunSpec.TEST);
+    }
+
+    Optional<GroupOutcome> outcome(String group) {
+        return orEmpty(outcomes).stream().filter(one -> one.group().equals(group)).findFirst();
     }
 
     /** An unknown loss has no upper bound, so it is worse than a known one. */

@@ -72,6 +72,8 @@ public record TestFailoverSpec(
         @Schema("Set by a RecoveryRun, whose TestFailovers share one test namespace.")
                 @Nullable Shared shared) {
 
+    public static final String DEFAULT_NAMESPACE = "dr-test-isolated";
+
     public TestFailoverSpec(
             GroupReference protectionGroupRef,
             @Nullable String testNamespace,

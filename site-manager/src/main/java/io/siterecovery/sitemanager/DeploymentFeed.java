@@ -40,7 +40,12 @@ final class DeploymentFeed {
 
     private static final int HEARTBEATS_BETWEEN_CHECKS = 30;
     private static final Set<String> DETAILED =
-            Set.of("ProtectionGroup", "VirtualMachine", "PersistentVolumeClaim", "StorageClass");
+            Set.of(
+                    "ProtectionGroup",
+                    "VirtualMachine",
+                    "PersistentVolumeClaim",
+                    "StorageClass",
+                    "TestFailover");
 
     private final Vertx vertx;
     private final UserClient calls;

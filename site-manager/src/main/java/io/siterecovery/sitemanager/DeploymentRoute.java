@@ -28,6 +28,7 @@ public enum DeploymentRoute {
     DISKS("GET", "/namespaces/:namespace/disks"),
     AGENTS("GET", "/agents"),
     REPORT("GET", "/runs/:name/report"),
+    TEST_REPORT("GET", "/tests/:cluster/:namespace/:name/report"),
     READ("GET", "/objects/:kind/:name"),
     CREATE("POST", "/objects/:kind"),
     EDIT("PUT", "/objects/:kind/:name"),

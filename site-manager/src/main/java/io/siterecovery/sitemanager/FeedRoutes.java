@@ -90,6 +90,23 @@ final class FeedRoutes {
                 drbd(context, authorized(context)).find(key -> key.kind().equals("Agents")));
     }
 
+    /** The report of a test failover, wherever it was requested. */
+    void testReport(RoutingContext context) {
+        ResourceDetails details = details(authorized(context));
+        String name = SiteManager.name(context, "name");
+        ResourceDetails.Key test =
+                new ResourceDetails.Key(
+                        String.valueOf(context.pathParam("cluster")),
+                        "TestFailover",
+                        SiteManager.name(context, "namespace"),
+                        name);
+        JsonArray found = details.find(test::equals);
+        if (found.isEmpty()) {
+            throw new Refusal(404, "test " + name + " does not exist, or it has been deleted");
+        }
+        new ReportResponse(context, name).ofTest(found.getJsonObject(0).getJsonObject("object"));
+    }
+
     private JsonArray groupObjects(RoutingContext context, String deployment) {
         String namespace = SiteManager.name(context, "namespace");
         String group = SiteManager.name(context, "name");

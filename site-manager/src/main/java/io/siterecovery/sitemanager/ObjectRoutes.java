@@ -1,17 +1,10 @@
 package io.siterecovery.sitemanager;
 
-import io.siterecovery.model.RecoveryRunSpec;
-import io.siterecovery.model.RecoveryRunStatus;
-import io.siterecovery.model.ReportPage;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.RunReport;
 import io.siterecovery.sitemanager.UserClient.Response;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -129,40 +122,11 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
                 .getBoolean("dryRun", false);
     }
 
-    /** The report that {@code pgctl plan report} prints, as a download. */
     void report(RoutingContext context) {
         Collection runs = collection(context, ResourceKind.RECOVERY_RUN, "get");
         String name = SiteManager.name(context, "name");
         JsonObject run = runs.call(HttpMethod.GET, "/" + name, null).orRefuse();
-        if (!run.getJsonObject("status", new JsonObject()).containsKey("state")) {
-            throw new Refusal(409, "run " + name + " has not finished, so it has no report yet");
-        }
-        RunReport report =
-                RunReport.of(
-                        SiteManager.name(context, "deployment"),
-                        name,
-                        run.getJsonObject("metadata").getString("uid"),
-                        part(run, "spec", RecoveryRunSpec.class),
-                        part(run, "status", RecoveryRunStatus.class));
-        boolean json = "json".equals(context.request().getParam("format"));
-        context.response()
-                .putHeader("Content-Type", json ? "application/json" : "text/html; charset=utf-8")
-                .putHeader(
-                        "Content-Disposition",
-                        "attachment; filename=\"" + name + (json ? ".json\"" : ".html\""))
-                .putHeader("Cache-Control", "no-store")
-                .end(json ? report.json() : ReportPage.of(report) + "\n");
-    }
-
-    private static <T extends Record> T part(JsonObject object, String name, Class<T> type) {
-        try {
-            return ResourceJson.read(
-                    name,
-                    ResourceJson.mapper().readTree(object.getJsonObject(name).encode()),
-                    type);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        new ReportResponse(context, name).ofRun(run);
     }
 
     /**

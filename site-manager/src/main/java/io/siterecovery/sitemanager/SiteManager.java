@@ -134,6 +134,7 @@ final class SiteManager extends VerticleBase {
                         case DISKS -> feeds::disks;
                         case AGENTS -> feeds::agents;
                         case REPORT -> objects::report;
+                        case TEST_REPORT -> feeds::testReport;
                         case READ -> objects::read;
                         case CREATE -> objects::create;
                         case EDIT -> objects::edit;

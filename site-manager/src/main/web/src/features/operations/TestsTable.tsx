@@ -1,6 +1,6 @@
 import { Content } from '@patternfly/react-core';
 import { Link } from 'react-router';
-import { pathOf, request } from '../../api/client';
+import { objects, pathOf, request } from '../../api/client';
 import { ActionDialog } from '../../components/ActionDialog';
 import { ActionButton } from '../../components/Actions';
 import { DataTable } from '../../components/DataTable';
@@ -13,20 +13,39 @@ import { duration } from '../../lib/format';
 import { command } from '../../lib/shell';
 import type { TestFailover } from '../../model/test-failover';
 
-function CleanUpButton({ test }: { test: TestFailover }) {
+/** Deleting a test would delete its report too, so a finished one only has its retention ended. */
+const END_RETENTION = { retentionTime: '0h' };
+
+export function CleanUpButton({ test }: { test: TestFailover }) {
   const { name } = useDeployment();
   const { open } = useDialog();
   const denial = useDenial()('clear');
+  const namespace = `dr-${name}`;
   const dialog = (
     <ActionDialog
       title={`Clean up the test of ${test.group}?`}
       submitLabel="Clean up"
       isDanger
-      command={command('kubectl delete testfailover', [test.name], { namespace: `dr-${name}` })}
-      submit={() => request('DELETE', pathOf(name, 'tests', test.name))}
+      command={
+        test.isOpen
+          ? command('kubectl delete testfailover', [test.name], { namespace })
+          : command('kubectl patch testfailover', [test.name], {
+              namespace,
+              type: 'merge',
+              patch: JSON.stringify({ spec: END_RETENTION }),
+            })
+      }
+      submit={() =>
+        test.isOpen
+          ? request('DELETE', pathOf(name, 'tests', test.name))
+          : objects.patch(name, 'TestFailover', test.name, END_RETENTION)
+      }
     >
       <Content component="p">
-        This deletes the test VMs, their disks and the record of the test. Production is not affected.
+        {test.isOpen
+          ? 'This deletes the test VMs, their disks and the record of the test.'
+          : 'This deletes the test VMs and their disks. The report is kept.'}{' '}
+        Production is not affected.
       </Content>
     </ActionDialog>
   );
@@ -87,7 +106,28 @@ export function TestsTable({ tests }: { tests: TestFailover[] }) {
         {
           title: 'Test VMs',
           cell: (test) =>
-            test.hasCopies ? <CleanUpButton test={test} /> : test.status.removedAt ? <Subtle>Removed</Subtle> : NONE,
+            test.hasCopies ? (
+              <>
+                <CleanUpButton test={test} />
+                {test.status.cluster && (
+                  <Secondary>
+                    In namespace {test.testNamespace} on {test.status.cluster}
+                  </Secondary>
+                )}
+              </>
+            ) : test.status.removedAt ? (
+              <Subtle>Removed</Subtle>
+            ) : (
+              NONE
+            ),
+        },
+        {
+          title: 'Report',
+          cell: (test) => (
+            <Link to={paths.test(test.key)} aria-label={`View the test ${test.name}`}>
+              View
+            </Link>
+          ),
         },
       ]}
       empty={

@@ -1,16 +1,19 @@
 import { Button } from '@patternfly/react-core';
+import { useHref, useLinkClickHandler } from 'react-router';
 import { pathOf } from '../../api/client';
-import { DownloadIcon } from '../../components/icons';
 import { useDeployment } from '../../feed/context';
 import type { Run } from '../../model/plan';
-
-export const reportUrl = (deployment: string, run: Run) => `/api/${pathOf(deployment, 'runs', run.name, 'report')}`;
+import { DownloadButton } from '../reports/Report';
 
 export function ReportButton({ run }: { run: Run }) {
-  const { name } = useDeployment();
+  const { name, paths } = useDeployment();
+  const to = paths.runReport(run.name);
   return (
-    <Button variant="secondary" component="a" icon={<DownloadIcon />} href={reportUrl(name, run)} download>
-      Download report
-    </Button>
+    <span className="sr-buttons">
+      <Button variant="secondary" component="a" href={useHref(to)} onClick={useLinkClickHandler<HTMLButtonElement>(to)}>
+        View report
+      </Button>
+      <DownloadButton path={pathOf(name, 'runs', run.name, 'report')} />
+    </span>
   );
 }

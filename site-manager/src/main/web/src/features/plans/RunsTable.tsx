@@ -6,7 +6,6 @@ import { NONE, Secondary, Time, User } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
 import { count, duration, words } from '../../lib/format';
 import type { Run } from '../../model/plan';
-import { reportUrl } from './ReportButton';
 
 export const runType = (run: Run) => words(run.spec.type ?? 'planned');
 
@@ -18,7 +17,7 @@ export const runScope = ({ spec }: Run) =>
       : `All groups of ${spec.allGroups?.from}`;
 
 export function RunsTable({ runs }: { runs: Run[] }) {
-  const { name, paths } = useDeployment();
+  const { paths } = useDeployment();
   return (
     <DataTable
       label="recovery runs"
@@ -74,9 +73,9 @@ export function RunsTable({ runs }: { runs: Run[] }) {
             run.isOpen ? (
               NONE
             ) : (
-              <a href={reportUrl(name, run)} download aria-label={`Download the report of ${run.name}`}>
-                Download
-              </a>
+              <Link to={paths.runReport(run.name)} aria-label={`View the report of ${run.name}`}>
+                View
+              </Link>
             ),
         },
       ]}

@@ -24,7 +24,9 @@ import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.request.RequestPolicy;
+import io.siterecovery.failover.testfailovers.KeptTests;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -141,7 +143,17 @@ final class RunObserver {
                 group -> state(group, now),
                 source(run.source(), now),
                 others,
-                answers);
+                answers,
+                this::contents);
+    }
+
+    private RunObservation.Contents contents(GroupId group) {
+        return new RunObservation.Contents(
+                views.definition(group).stream()
+                        .flatMap(definition -> definition.spec().virtualMachines().stream())
+                        .map(ProtectionGroupSpec.Member::name)
+                        .toList(),
+                new KeptTests(services).of(group));
     }
 
     static boolean isUnreachable(DeploymentServices services, ClusterId site) {

@@ -115,8 +115,8 @@ class RunOutputTest {
                 .contains("dry run");
         assertThat(ReportPage.of(report))
                 .contains(
-                        "MISSED",
-                        "the service was not verified",
+                        "objective missed",
+                        "The service was not verified",
                         "rejected by dba",
                         report.digest());
     }
@@ -146,6 +146,40 @@ class RunOutputTest {
         assertThat(report.reportVersion() + " " + report.digest())
                 .isEqualTo(
                         "1 sha256:d1a13049332dc8dbbaca82cac5aef1ddd8eec3188e58dcd25d405777c25127b2");
+    }
+
+    @Test
+    void a_run_that_ended_under_version_2_keeps_its_bytes_too() {
+        String more =
+                """
+                reportVersion: 2
+                failure: the run was cancelled
+                outcomes:
+                - {group: shop/db, total: 1, succeeded: 1, virtualMachines: [{name: db-1, result: Running}], confirmedBy: OutOfServiceTaint, lossyFailovers: [u]}
+                measuredLosses: [{failoverUid: u, dataLoss: NoLoss, dataLossDetail: none}]
+                """;
+        RunReport report =
+                RunReport.of(
+                        "prod", "shop-1", "uid", spec("type: emergency"), status(COMPLETED + more));
+
+        assertThat(report.json()).contains("db-1").doesNotContain("measuredLosses");
+        assertThat(report.reportVersion() + " " + report.digest())
+                .isEqualTo(
+                        "2 sha256:71a9fd43c5c8dcefa10e87ba57c1d2ad1798322b6c72352448b44e504962d9dd");
+    }
+
+    @Test
+    void a_report_of_version_1_leaves_out_what_only_later_versions_have() {
+        RunReport report =
+                RunReport.of(
+                        "prod",
+                        "shop-1",
+                        "uid",
+                        spec("type: planned"),
+                        status(COMPLETED + "failure: cancelled"));
+
+        assertThat(report.digest()).isEqualTo(report("type: planned").digest());
+        assertThat(ReportPage.of(report)).contains("Recovered 2 of 2 groups", "(not recorded)");
     }
 
     private static RunReport report(String spec) {

@@ -150,6 +150,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
             case TEST -> new Row("{\"group\": \"no-such-group\"}", 201, MOVERS, false);
             case CANCEL, FORGET, CLEAR -> new Row("{}", 404, MOVERS, false);
             case GROUP, REPLICAS, DISKS, AGENTS -> new Row("", 200, VIEWERS, true);
+            case TEST_REPORT -> new Row("", 404, VIEWERS, true);
             case READ, REPORT -> new Row("", 404, VIEWERS, true, 403);
             case CREATE -> new Row(INVALID_PLAN, 422, ADMINS, false);
             case EDIT -> new Row("{}", 400, ADMINS, false);

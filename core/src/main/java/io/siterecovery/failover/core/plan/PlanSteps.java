@@ -131,6 +131,7 @@ final class PlanSteps {
         }
         if (child.hasStarted()) {
             copyGroups(plan, child);
+            GroupOutcomes.copy(draft, plan, child);
         }
         if (child.hasEnded()) {
             Objects.requireNonNullElse(child.status().warnings(), List.<String>of())

@@ -1,6 +1,8 @@
 package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.GroupOutcome;
+import io.siterecovery.model.PlanOutcome;
 import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -10,6 +12,7 @@ import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.RunReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +44,8 @@ final class RunDraft {
     @Nullable Long rtoSeconds;
     @Nullable Instant releasedAt;
     boolean needsConfirmation;
+    List<GroupOutcome> outcomes;
+    final List<PlanOutcome> plans;
 
     /** Null until the target's capacity has been checked. */
     @Nullable List<String> suspended;
@@ -71,6 +76,8 @@ final class RunDraft {
         releasedAt = stored.releasedAt();
         needsConfirmation = Boolean.TRUE.equals(stored.needsConfirmation());
         suspended = stored.suspended();
+        outcomes = Objects.requireNonNullElse(stored.outcomes(), List.of());
+        plans = new ArrayList<>(Objects.requireNonNullElse(stored.plans(), List.of()));
         earlierAttempts =
                 new ArrayList<>(Objects.requireNonNullElse(stored.earlierAttempts(), List.of()));
         warnings = new LinkedHashSet<>(Objects.requireNonNullElse(stored.warnings(), List.of()));
@@ -105,7 +112,16 @@ final class RunDraft {
                 releasedAt,
                 warnings.isEmpty() ? null : List.copyOf(warnings),
                 ended ? null : Attendance.heartbeat(run, now),
-                needsConfirmation ? true : null);
+                needsConfirmation ? true : null,
+                ended ? RunReport.VERSION : null,
+                outcomes.isEmpty() ? null : outcomes,
+                plans.isEmpty() ? null : List.copyOf(plans),
+                null);
+    }
+
+    /** Empty until the run has ended. */
+    Optional<Result> result() {
+        return Optional.ofNullable(result);
     }
 
     /** Asks for a batch unless it is done. Returns what it could not do, once it is. */

@@ -35,7 +35,14 @@ public record RunObservation(
         Function<GroupId, GroupState> groups,
         Source source,
         List<Run> otherRuns,
-        List<Answer> answers) {
+        List<Answer> answers,
+        Function<GroupId, Contents> contents) {
+
+    /**
+     * @param vms the names of a group's VMs
+     * @param keptTests where copies of them exist, each as "namespace N on CLUSTER"
+     */
+    public record Contents(List<String> vms, List<String> keptTests) {}
 
     /**
      * @param activeSite empty while the group is between sites, or unknown

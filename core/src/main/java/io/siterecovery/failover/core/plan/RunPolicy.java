@@ -79,6 +79,7 @@ public final class RunPolicy {
             before = draft.phase();
             advance();
         } while (Unattended.skipWaits(draft) || draft.phase() != before);
+        GroupOutcomes.record(draft, observed);
         List<RunEffect> effects =
                 Stream.of(stages.effects(), actions.effects(), draft.batches())
                         .flatMap(List::stream)
@@ -127,6 +128,7 @@ public final class RunPolicy {
     }
 
     private void check() {
+        KeptTestWarnings.add(draft, observed, draft.groups());
         RunConflicts.refusal(run, observed.otherRuns()).ifPresent(draft::abort);
         if (draft.failure != null) {
             draft.refuse(draft.failure);

@@ -68,6 +68,9 @@ public final class SitePolicy {
             draft.refuse(draft.failure);
             return new RunDecision(draft.status(), List.of(), answered);
         }
+        if (draft.phase() == Phase.CHECKING) {
+            KeptTestWarnings.add(draft, observed, ownGroups().toList());
+        }
         if (draft.committedAt == null && !run.isDryRun()) {
             draft.outageSince =
                     observed.source() instanceof Source.Unreachable(var since) ? since : draft.now;
@@ -78,6 +81,7 @@ public final class SitePolicy {
                 .toList()
                 .forEach(step -> advance(GroupId.parse(step.name())).ifPresent(effects::add));
         conclude();
+        GroupOutcomes.record(draft, observed);
         return new RunDecision(draft.status(), effects, answered);
     }
 

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.testfailover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.TestFailoverSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -9,7 +10,7 @@ import java.util.UUID;
 /** Names the copies of a namespace's objects, so that several namespaces fit into one test. */
 public record CopyNames(String suffix) {
 
-    public static final String DEFAULT_NAMESPACE = "dr-test-isolated";
+    public static final String DEFAULT_NAMESPACE = TestFailoverSpec.DEFAULT_NAMESPACE;
     public static final CopyNames UNCHANGED = new CopyNames("");
 
     /** The name of a VM becomes the value of a label. */

@@ -71,6 +71,7 @@ abstract class RunScene {
     final Map<String, CustomResourceFact> failovers = new HashMap<>();
     final Map<String, String> rejected = new HashMap<>();
     final Map<String, GroupState> groups = new HashMap<>();
+    final Map<String, List<String>> keptTests = new HashMap<>();
     final List<Run> others = new ArrayList<>();
     Run run = newRun("run", "'plan':'shop'");
 
@@ -157,7 +158,12 @@ abstract class RunScene {
                                                 new GroupState(Optional.of(EAST), true, false)),
                                 source,
                                 others,
-                                List.of(answers)));
+                                List.of(answers),
+                                group ->
+                                        new RunObservation.Contents(
+                                                List.of(group.name() + "-1", group.name() + "-2"),
+                                                keptTests.getOrDefault(
+                                                        group.toString(), List.of()))));
         run = run.with(decision.next());
         return decision;
     }

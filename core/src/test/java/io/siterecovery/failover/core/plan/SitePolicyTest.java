@@ -8,7 +8,9 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.ReportPage;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.RunReport;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,6 +67,31 @@ class SitePolicyTest extends RunScene {
         assertThat(run.status().warnings())
                 .containsExactly(
                         "plan shop: the approval dba was skipped, because the run is unattended");
+    }
+
+    @Test
+    void its_report_has_the_vms_the_objective_and_the_skipped_approvals_of_its_plans() {
+        stages = DATA + APPROVAL + "}," + FRONT;
+        extras = ",'rtoSeconds':30";
+        keptTests.put(OTHER, List.of("namespace lab on west"));
+        recover("'type':'emergency','unattended':true," + GROUPS);
+        now = NOW.plusSeconds(42);
+        for (String group : List.of(DB, WEB, OTHER)) {
+            report(group, "{'virtualMachines':[{'name':'vm','cluster':'west','state':'Running'}]}");
+            end(group, "Completed");
+        }
+
+        RunReport report = RunReport.of("prod", run.name(), "uid", run.spec(), run.status());
+
+        assertThat(ReportPage.of(report))
+                .containsSubsequence(
+                        "Recovered 3 of 3 VMs on west.",
+                        "objective missed by plan shop",
+                        "recovery took 42 s, and the objective is 30 s",
+                        "These approvals were not given: dba in plan shop.",
+                        "unattended",
+                        "shop-site",
+                        "failing over stranger/web removes its test VMs");
     }
 
     @Test
