@@ -28,8 +28,15 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
     /**
      * @param command a complete command line without placeholders, starting with {@code pgctl}. It
      *     must accept {@code --yes --accept-loss}, which scripts append
+     * @param confirms the command asks the user to confirm that a site is off
      */
-    record NextStep(String label, String command) {}
+    record NextStep(String label, String command, boolean confirms) {
+
+        /** Nobody can ask a script, so it gets the flag that gives the confirmation. */
+        String forScripts() {
+            return confirms ? command + " --force" : command;
+        }
+    }
 
     /** All findings, the most urgent kind first. */
     static List<Advice> of(Overview overview) {
@@ -71,7 +78,11 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
     }
 
     Advice then(String label, String command) {
-        return new Advice(severity, reason, message, Optional.of(new NextStep(label, command)));
+        return then(new NextStep(label, command, false));
+    }
+
+    Advice then(NextStep step) {
+        return new Advice(severity, reason, message, Optional.of(step));
     }
 
     /** Points to the runbook, for a finding that no single command resolves. */

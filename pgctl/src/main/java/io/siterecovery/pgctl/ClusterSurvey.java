@@ -113,7 +113,7 @@ final class ClusterSurvey {
 
     private static List<ClusterReply> of(Connection clusters, Function<Site, ClusterReply> ask) {
         List<Site> sites = clusters.sites();
-        if (!clusters.terminal().interactive()) {
+        if (!clusters.terminal().redraws()) {
             return inParallel(tasks(sites, ask, _ -> {}));
         }
         Set<String> pending = new ConcurrentSkipListSet<>(sites.stream().map(Site::name).toList());

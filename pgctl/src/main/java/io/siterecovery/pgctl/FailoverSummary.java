@@ -180,7 +180,7 @@ final class FailoverSummary {
 
     private void hint(String reason) {
         String name = group.name();
-        String to = " --to " + request.target();
+
         String next =
                 switch (reason) {
                     case "AlreadyThere" ->
@@ -188,9 +188,7 @@ final class FailoverSummary {
                                     (request.target().equals("primary") ? "failover " : "failback ")
                                             + name);
                     case "NotAnswering", "SourceLost" -> "pgctl status";
-                    case "ConfirmationNeeded" ->
-                            "make sure that the lost site is powered off, then run: "
-                                    + onGroup("failover " + name + to + " --emergency --force");
+
                     case "LockHeld" -> onGroup("list failovers");
                     default -> "";
                 };

@@ -5,7 +5,9 @@ import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.Progress;
+import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.output.Terminal;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -59,12 +61,18 @@ final class GroupFailover {
         if (options.dryRun) {
             return new DryRun(clusters, location, request).report(preflight);
         }
+        boolean confirms =
+                request.emergency() && !request.force() && needsConfirmation(preflight) && asks();
+        if (confirms) {
+            request = request.forced();
+            preflight = dryRun(location, request);
+        }
         FailoverSummary summary = new FailoverSummary(terminal, group, request, location);
         if (!Outcome.isCompleted(preflight)) {
             return summary.refused(preflight);
         }
         describe(location, preflight);
-        if (!isConfirmed(preflight)) {
+        if (!(confirms ? confirmsSource(preflight) : isConfirmed(preflight))) {
             return Pgctl.FAILED;
         }
         String failover;
@@ -159,6 +167,30 @@ final class GroupFailover {
                                                                 + observed.size()
                                                                 + " VMs, unreachable)")
                                         .orElse(""));
+    }
+
+    /** A lost node of a running site is confirmed with its taint, or with {@code --force}. */
+    private static boolean needsConfirmation(FailoverStatus preflight) {
+        return !Outcome.reason(preflight).equals("HostLost")
+                && VmPlan.of(preflight, List.of()).stream()
+                        .anyMatch(vm -> vm.kind() == VmPlan.Kind.NEEDS_CONFIRMATION);
+    }
+
+    /** Flags that answer the prompt never confirm that a site is off. */
+    private boolean asks() {
+        return !options.yes && !options.acceptLoss && terminal.interactive();
+    }
+
+    private boolean confirmsSource(FailoverStatus preflight) {
+        int vms = VmPlan.of(preflight, List.of()).size() - Outcome.notRecovered(preflight).size();
+        SourceConfirmation.warn(terminal);
+        return terminal.confirm(
+                SourceConfirmation.question(
+                        preflight.sourceCluster() + " is off",
+                        "Recover %s on %s?"
+                                .formatted(
+                                        StatusCommand.count(vms, "VM"),
+                                        preflight.targetCluster())));
     }
 
     private boolean isConfirmed(FailoverStatus preflight) {

@@ -65,15 +65,26 @@ final class NewRun {
 
     /** The target's name in the deployment, or as it was given if the user may not read that. */
     String target(JsonNode found, boolean emergency) {
-        Optional<Zone> zone =
-                options.zones(found.at("/metadata/namespace").asText()).stream().findFirst();
+        Optional<Zone> zone = zone(found);
         boolean drIsDown =
-                zone.flatMap(one -> one.site(Site.Role.DR).flatMap(one::siteStatus))
-                        .filter(site -> site.verdict().equals("SiteDown"))
-                        .isPresent();
+                zone.flatMap(one -> one.site(Site.Role.DR).filter(one::isDown)).isPresent();
         String wanted =
                 Objects.requireNonNullElse(target, emergency && drIsDown ? "primary" : "dr");
         return zone.map(one -> one.resolve(wanted)).orElse(wanted);
+    }
+
+    /** The other site than the target, if it is down. */
+    Optional<String> lostSite(JsonNode found, String to) {
+        return zone(found)
+                .flatMap(
+                        one ->
+                                one.sites().stream()
+                                        .filter(site -> !site.equals(to) && one.isDown(site))
+                                        .findFirst());
+    }
+
+    private Optional<Zone> zone(JsonNode found) {
+        return options.zones(found.at("/metadata/namespace").asText()).stream().findFirst();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,8 +50,12 @@ final class PlanRunCommand implements Callable<Integer> {
         }
         JsonNode plan = run.plan();
         String target = run.target(plan, emergency);
-        if (!dryRun && !acceptLoss && (emergency || !yes) && !confirmed(plan, target)) {
-            return Pgctl.FAILED;
+        if (!dryRun && !acceptLoss && (emergency || !yes)) {
+            Optional<String> lost = emergency ? run.lostSite(plan, target) : Optional.empty();
+            if (!confirmed(plan, target, lost)) {
+                return Pgctl.FAILED;
+            }
+            force |= lost.isPresent();
         }
         ObjectNode spec =
                 ResourceJson.mapper()
@@ -63,7 +68,10 @@ final class PlanRunCommand implements Callable<Integer> {
         return run.start(plan, target, dryRun ? "dry-run" : "run", spec);
     }
 
-    private boolean confirmed(JsonNode plan, String target) {
+    /**
+     * @param lost the source site, if it is down
+     */
+    private boolean confirmed(JsonNode plan, String target, Optional<String> lost) {
         Terminal terminal = run.options.clusters.terminal();
         terminal.warning(
                 "%s RUN of plan %s in deployment %s to %s"
@@ -84,17 +92,15 @@ final class PlanRunCommand implements Callable<Integer> {
                                 ? "Writes that have not been replicated will be lost. The stages start in this order: "
                                 : "All groups will be stopped. The stages then start in this order: ")
                         + String.join(", ", stages));
-        if (force) {
-            terminal.warning(
-                    "If these VMs are still running at the source site, both sites will write to their disks and the data will diverge.");
-        } else if (emergency) {
-            terminal.warning(
-                    "VMs that need your confirmation that the source site is off will not be recovered. To confirm it, add --force.");
+        if (!force && lost.isEmpty()) {
+            return confirmed(terminal, "Run the plan?", emergency ? "--accept-loss" : "--yes");
         }
+        String fact = lost.orElse("the source site") + " is off";
+        SourceConfirmation.warn(terminal);
         return confirmed(
                 terminal,
-                (force ? "Confirm that the source site is off. " : "") + "Run the plan?",
-                emergency ? "--accept-loss" : "--yes");
+                SourceConfirmation.question(fact, "Recover the plan's VMs on " + target + "?"),
+                force ? "--accept-loss" : "--accept-loss, and --force to confirm that " + fact);
     }
 
     /**

@@ -103,10 +103,7 @@ final class SiteAdvice implements Advisor {
         return overview.canFailOver() ? withRecovery(advice, overview, site, stranded) : advice;
     }
 
-    /**
-     * Adds {@code --force} unless every group is known to recover without it, because the command
-     * has to work as printed. The flag is applied only to groups that need the confirmation.
-     */
+    /** The command asks for a confirmation unless every group is known to recover without it. */
     private static Advice withRecovery(
             Advice advice, Overview overview, Site lost, List<Group> stranded) {
         List<Group> recoverable =
@@ -124,9 +121,11 @@ final class SiteAdvice implements Advisor {
         return recoverable.stream().allMatch(Group::recoversUnattended)
                 ? advice.then("Recover on " + survivor, command)
                 : advice.then(
-                        "Make sure that %s is off, then recover on %s"
-                                .formatted(lost.name(), survivor),
-                        command + " --force");
+                        new Advice.NextStep(
+                                "Make sure that %s is off, then recover on %s"
+                                        .formatted(lost.name(), survivor),
+                                command,
+                                true));
     }
 
     private static String cause(ClusterReply reply) {

@@ -105,7 +105,12 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                     .put("severity", advice.severity().name().toLowerCase(Locale.ROOT))
                     .put("reason", advice.reason())
                     .put("message", advice.message())
-                    .put("command", advice.next().map(this::command).orElse(null));
+                    .put(
+                            "command",
+                            advice.next()
+                                    .map(Advice.NextStep::forScripts)
+                                    .map(scoped)
+                                    .orElse(null));
         }
         return report;
     }

@@ -65,6 +65,10 @@ record Zone(JsonNode resource) {
                 || namespaces.valueStream().anyMatch(one -> one.asText().equals(namespaceOfVms));
     }
 
+    boolean isDown(String site) {
+        return siteStatus(site).filter(status -> status.verdict().equals("SiteDown")).isPresent();
+    }
+
     /** The status of a site, by the deployment's name for it. */
     Optional<SiteStatus> siteStatus(String site) {
         return resource.path("status")

@@ -3,24 +3,23 @@ package io.siterecovery.pgctl.output;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Writes pgctl's output and reads confirmations. Colours, the status line and prompts are used only
- * on an interactive terminal.
+ * Writes pgctl's output and reads confirmations. Colours and the status line need a terminal for
+ * the output, and prompts need one for the input.
  */
 public final class Terminal {
 
-    private static final int NARROW = 80;
     private static final String CLEAR = "\r\u001b[K";
 
     private final PrintStream out;
     private final PrintStream errors;
-    private final @Nullable Console console;
+    private final Supplier<Optional<Keyboard>> keyboard;
     private final boolean colours;
     private final boolean redraws;
     private final int width;
@@ -29,13 +28,13 @@ public final class Terminal {
     Terminal(
             PrintStream out,
             PrintStream errors,
-            @Nullable Console console,
+            Supplier<Optional<Keyboard>> keyboard,
             boolean colours,
             boolean redraws,
             int width) {
         this.out = out;
         this.errors = errors;
-        this.console = console;
+        this.keyboard = keyboard;
         this.colours = colours;
         this.redraws = redraws;
         this.width = width;
@@ -48,19 +47,25 @@ public final class Terminal {
         System.setProperty("jdk.console", "java.base");
         Console console = System.console();
         boolean interactive = console != null && console.isTerminal();
+        Optional<Keyboard> attached =
+                interactive
+                        ? Keyboard.find().or(() -> Optional.of(Keyboard.ofUnknownSize()))
+                        : Optional.empty();
         boolean dumb = "dumb".equals(System.getenv("TERM"));
         return new Terminal(
                 stream(FileDescriptor.out),
                 stream(FileDescriptor.err),
-                interactive ? console : null,
+                // Looking for it starts a process, which commands that ask nothing should not wait
+                // for.
+                interactive ? () -> attached : Keyboard::find,
                 interactive && !dumb && System.getenv("NO_COLOR") == null,
                 interactive && !dumb,
-                interactive ? columns() : Integer.MAX_VALUE);
+                attached.map(Keyboard::columns).orElse(Integer.MAX_VALUE));
     }
 
     /** Output for a program or a test: no colours and no prompts. */
     public static Terminal plain(PrintStream out, PrintStream errors) {
-        return new Terminal(out, errors, null, false, false, Integer.MAX_VALUE);
+        return new Terminal(out, errors, Optional::empty, false, false, Integer.MAX_VALUE);
     }
 
     /** Plain output that goes to standard error. */
@@ -72,27 +77,14 @@ public final class Terminal {
         return new PrintStream(new FileOutputStream(descriptor), true, StandardCharsets.UTF_8);
     }
 
-    private static int columns() {
-        try {
-            Process stty =
-                    new ProcessBuilder("stty", "size")
-                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            String[] size =
-                    new String(stty.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                            .strip()
-                            .split(" ", -1);
-            int columns = size.length == 2 ? Integer.parseInt(size[1]) : 0;
-            return columns > 0 ? columns : NARROW;
-        } catch (IOException | NumberFormatException e) {
-            return NARROW;
-        }
-    }
-
     /** True if the user can answer a prompt. */
     public boolean interactive() {
-        return console != null;
+        return keyboard.get().isPresent();
+    }
+
+    /** True if the output can show a status line. */
+    public boolean redraws() {
+        return redraws;
     }
 
     public int width() {
@@ -182,15 +174,13 @@ public final class Terminal {
 
     /** Asks a yes-or-no question. Without a terminal, the answer is no. */
     public boolean confirm(String question) {
-        if (console == null) {
+        Optional<Keyboard> input = keyboard.get();
+        if (input.isEmpty()) {
             return false;
         }
-        out.print(Printable.withColours(Printable.line(question)) + " [y/N]: ");
-        out.flush();
-        String answer = console.readLine();
-        return answer != null
-                && (answer.strip().toLowerCase(Locale.ROOT).equals("y")
-                        || answer.strip().toLowerCase(Locale.ROOT).equals("yes"));
+        Keyboard.show(Printable.withColours(Printable.line(question)) + " [y/N]: ");
+        String answer = input.get().readLine().strip().toLowerCase(Locale.ROOT);
+        return answer.equals("y") || answer.equals("yes");
     }
 
     public String green(String text) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PrintableTest {
@@ -20,7 +21,7 @@ class PrintableTest {
 
     @Test
     void a_terminal_keeps_its_colours_but_text_cannot_conceal_itself() {
-        Terminal terminal = new Terminal(out, out, null, true, true, 80);
+        Terminal terminal = new Terminal(out, out, Optional::empty, true, true, 80);
         terminal.println(terminal.red("a\033[8mb"));
         assertThat(bytes.toString(UTF_8)).isEqualTo("\033[31ma\\u001b[8mb\033[0m\n");
     }
@@ -32,7 +33,7 @@ class PrintableTest {
 
     @Test
     void text_cannot_set_a_colour() {
-        new Terminal(out, out, null, true, true, 80).println("\033[32m✓");
+        new Terminal(out, out, Optional::empty, true, true, 80).println("\033[32m✓");
         assertThat(bytes.toString(UTF_8)).isEqualTo("\\u001b[32m✓\n");
     }
 

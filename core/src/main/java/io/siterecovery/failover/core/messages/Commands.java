@@ -140,6 +140,11 @@ public final class Commands {
                 : runOn(new ClusterId(origin[0]), command);
     }
 
+    /** The command that {@code pgctl status} and the runbook give for a lost site. */
+    public static String recoverSite(ClusterId lost) {
+        return "pgctl failover --all --from " + lost + " --emergency";
+    }
+
     public static String forceFailover(GroupId group) {
         return "pgctl failover " + named(group) + " --emergency --force";
     }

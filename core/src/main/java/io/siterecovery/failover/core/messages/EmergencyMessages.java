@@ -87,8 +87,9 @@ final class EmergencyMessages {
                                     c.source(),
                                     c.group())
                             .next(
-                                    "%s, then %s with force: true. To do so, %s",
+                                    "%s, then run %s. To recover only this group, %s with force: true. To do so, %s",
                                     confirmStopped(c.group(), c.source()),
+                                    Commands.recoverSite(c.source()),
                                     Message.RETRY,
                                     Commands.runForcedEmergency(c.group(), c.target()))
                             .details(details(c.sourceStatus(), c.issues()));
