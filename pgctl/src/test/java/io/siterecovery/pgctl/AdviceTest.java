@@ -102,6 +102,13 @@ class AdviceTest {
     }
 
     @Test
+    void a_person_gets_the_command_of_the_runbook_which_asks_for_the_confirmation() {
+        Draft web = group("web", "cluster1").vm("Stopped");
+        assertThat(Advice.of(overview(unreachable(PRIMARY), answers(DR, web), PRIMARY_DOWN)).getFirst().next())
+            .map(Advice.NextStep::command).contains(RECOVER);
+    }
+
+    @Test
     void recovers_the_dr_site_too() {
         Draft web = group("web", "cluster2").vm("Stopped");
         assertThat(commands(answers(PRIMARY, web), unreachable(DR), quorum("Healthy", "SiteDown")))
@@ -312,14 +319,14 @@ class AdviceTest {
                                         + " "
                                         + one.message()
                                         + " | "
-                                        + one.next().map(Advice.NextStep::command).orElse(""))
+                                        + one.next().map(Advice.NextStep::forScripts).orElse(""))
                 .toList();
     }
 
     private static List<String> commands(ClusterReply... replies) {
         return Advice.of(overview(replies)).stream()
                 .flatMap(one -> one.next().stream())
-                .map(Advice.NextStep::command)
+                .map(Advice.NextStep::forScripts)
                 .toList();
     }
 }

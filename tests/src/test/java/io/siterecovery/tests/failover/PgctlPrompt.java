@@ -1,4 +1,5 @@
 package io.siterecovery.tests.failover;
+import java.io.OutputStream;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.io.IOException;
@@ -48,7 +49,32 @@ final class PgctlPrompt {
     /** Types a command line, without the name of the program. */
     Kubectl.Answer type(String words) {
         try {
-            Process process = start(words);
+            return answer(start(words));
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Types it at a terminal with its output piped to {@code tee}, and answers yes. */
+    Kubectl.Answer confirm(String words) {
+        String line = "set -o pipefail; ../bin/pgctl %s 2>&1 | tee /dev/null".formatted(words);
+        ProcessBuilder builder = new ProcessBuilder("script", "-qec", line, "/dev/null").redirectErrorStream(true);
+        builder.environment().put("PGCTL_HOME", home.toString());
+        builder.environment().put("SHELL", "/bin/bash");
+        try {
+            Process process = builder.start();
+            try (OutputStream keyboard = process.getOutputStream()) {
+                keyboard.write("y\n".getBytes(StandardCharsets.UTF_8));
+                keyboard.flush();
+                return answer(process);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Kubectl.Answer answer(Process process) {
+        try {
             String text =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new Kubectl.Answer(process.waitFor(), text);

@@ -277,7 +277,7 @@ class SecondFaultE2E {
                                 in.quorum.field(
                                         "pz", "prod", "dr-prod", "{.status.sites[0].verdict}"),
                         "SiteDown"::equals);
-        assertThat(follow("pgctl failover --all --from cluster1 --emergency --force"))
+        assertThat(follow("pgctl failover --all --from cluster1 --emergency", " --force"))
                 .contains("unknown")
                 .doesNotContain("Data loss: none");
         assertThat(List.of("db", "app")).allMatch(vm -> phase(in.dr, NS, vm).equals("Running"));
@@ -286,13 +286,15 @@ class SecondFaultE2E {
     }
 
     /** Runs a command as soon as {@code pgctl status} prints it. */
-    private String follow(String command) {
+    private String follow(String command) { return follow(command, ""); }
+
+private String follow(String command, String flags) {
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(run("status").lines())
                                         .anyMatch(line -> line.endsWith(command)));
-        return run(command.substring("pgctl ".length()) + " --yes --accept-loss");
+        return run(command.substring("pgctl ".length()) + flags + " --yes --accept-loss");
     }
 
     private String run(String words) {
