@@ -104,8 +104,12 @@ class AdviceTest {
     @Test
     void a_person_gets_the_command_of_the_runbook_which_asks_for_the_confirmation() {
         Draft web = group("web", "cluster1").vm("Stopped");
-        assertThat(Advice.of(overview(unreachable(PRIMARY), answers(DR, web), PRIMARY_DOWN)).getFirst().next())
-            .map(Advice.NextStep::command).contains(RECOVER);
+        assertThat(
+                        Advice.of(overview(unreachable(PRIMARY), answers(DR, web), PRIMARY_DOWN))
+                                .getFirst()
+                                .next())
+                .map(Advice.NextStep::command)
+                .contains(RECOVER);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -263,7 +264,7 @@ public final class StartGuards implements Capability {
                     : write(site, namespace, Optional.empty());
         }
         Optional<StartGuard> sameBoots = stored.filter(guard -> guard.boots().containsAll(boots));
-        Set<String> vms = new HashSet<>();
+        Set<String> vms = new HashSet<>(withStandbyCopy(site, namespace));
         Set<String> held = new HashSet<>();
         Set<String> mustBeOff = new HashSet<>();
         for (Map.Entry<GroupId, Set<String>> group : members.entrySet()) {
@@ -304,6 +305,25 @@ public final class StartGuards implements Capability {
                                     ? Future.succeededFuture()
                                     : write(site, namespace, next);
                         });
+    }
+
+    /**
+     * Such a VM can join a group at the other site while this one is down, when it is too late to
+     * guard it here. Until it joins, it is released with each boot.
+     */
+    private Set<String> withStandbyCopy(ClusterId site, String namespace) {
+        Set<String> here = vmsAt(site, namespace).keySet();
+        return views.sites().stream()
+                .filter(other -> !other.equals(site))
+                .flatMap(other -> vmsAt(other, namespace).entrySet().stream())
+                .filter(vm -> vm.getValue() instanceof VirtualMachineFact copy && copy.halted())
+                .map(Map.Entry::getKey)
+                .filter(here::contains)
+                .collect(Collectors.toSet());
+    }
+
+    private Map<String, ClusterFact> vmsAt(ClusterId site, String namespace) {
+        return services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace);
     }
 
     private Future<Object> write(ClusterId site, String namespace, Optional<StartGuard> next) {

@@ -9,6 +9,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.adapter.InMemoryCluster;
@@ -159,6 +160,24 @@ class StartGuardsTest {
         assertThat(reconcile()).isEmpty();
         reach(FactKey.QUORUM, true, START);
         assertThat(reconcile()).contains(guard("boot-1", Set.of()));
+    }
+
+    @Test
+    void a_vm_that_could_join_a_group_while_this_site_is_down_is_listed_but_not_held() {
+        for (String vm : List.of("left", "dns", "alone")) {
+            apply(ResourceKind.VIRTUAL_MACHINE, "shop", vm, vm(true));
+        }
+        String vms = ResourceKind.VIRTUAL_MACHINE.qualified();
+        view.apply(new FactKey("east", vms, "shop", "left"), vm(false));
+        view.apply(new FactKey("east", vms, "shop", "dns"), vm(true));
+
+        assertThat(reconcile())
+                .contains(new StartGuard(true, Set.of("db", "left"), Set.of("boot-1"), Set.of()));
+    }
+
+    private static VirtualMachineFact vm(boolean running) {
+        return new VirtualMachineFact(
+                meta(), running, null, List.of(), List.of(), null, null, null, null, null, null);
     }
 
     @Test

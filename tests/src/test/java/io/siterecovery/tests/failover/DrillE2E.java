@@ -44,7 +44,8 @@ class DrillE2E {
                             .type(
                                     "tutorial.md",
                                     "Set up pgctl",
-                                    "Protect VMs", "Write a plan",
+                                    "Protect VMs",
+                                    "Write a plan",
                                     "Run a planned failover",
                                     "Run a test failover",
                                     "Recover from a site loss",
@@ -52,7 +53,8 @@ class DrillE2E {
 
             assertThat(output)
                     .containsSubsequence(
-                            "cluster1 is down", "Plan shop starts default/crm, then default/shop, then production/front",
+                            "cluster1 is down",
+                            "Plan shop starts default/crm, then default/shop, then production/front",
                             "Created run site-emergency-",
                             "11 of 11 VMs recovered",
                             "11 of 11 VMs failed back")

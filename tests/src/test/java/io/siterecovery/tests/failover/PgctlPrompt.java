@@ -1,8 +1,8 @@
 package io.siterecovery.tests.failover;
-import java.io.OutputStream;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,8 @@ final class PgctlPrompt {
     /** Types it at a terminal with its output piped to {@code tee}, and answers yes. */
     Kubectl.Answer confirm(String words) {
         String line = "set -o pipefail; ../bin/pgctl %s 2>&1 | tee /dev/null".formatted(words);
-        ProcessBuilder builder = new ProcessBuilder("script", "-qec", line, "/dev/null").redirectErrorStream(true);
+        ProcessBuilder builder =
+                new ProcessBuilder("script", "-qec", line, "/dev/null").redirectErrorStream(true);
         builder.environment().put("PGCTL_HOME", home.toString());
         builder.environment().put("SHELL", "/bin/bash");
         try {

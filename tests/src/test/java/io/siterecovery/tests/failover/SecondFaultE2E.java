@@ -286,9 +286,11 @@ class SecondFaultE2E {
     }
 
     /** Runs a command as soon as {@code pgctl status} prints it. */
-    private String follow(String command) { return follow(command, ""); }
+    private String follow(String command) {
+        return follow(command, "");
+    }
 
-private String follow(String command, String flags) {
+    private String follow(String command, String flags) {
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->

@@ -36,7 +36,8 @@ class SiteRecoveryE2E {
     private static final String RECOVER = "failover --all --from cluster1 --emergency";
     private static final Pattern NEXT_STEP = Pattern.compile("(?m)^  \\S.*:  pgctl (.+?)\\s*$");
 
-    private static final List<String> DATA = List.of("default/vm-database", "default/vm-web-server");
+    private static final List<String> DATA =
+            List.of("default/vm-database", "default/vm-web-server");
     private static final List<String> APP = List.of("default/prod-vm-1", "default/prod-vm-2");
     private static final List<String> WEB = List.of("production/web-vm-1", "production/web-vm-2");
     private static final List<String> WITHOUT_PLAN = List.of("production/database-primary");
@@ -49,7 +50,8 @@ class SiteRecoveryE2E {
     private long began;
 
     @RegisterExtension
-    final AfterEachCallback notesFailure = test -> failed |= test.getExecutionException().isPresent();
+    final AfterEachCallback notesFailure =
+            test -> failed |= test.getExecutionException().isPresent();
 
     @BeforeAll
     void the_example_plan_is_in_place() {
@@ -107,13 +109,18 @@ class SiteRecoveryE2E {
     @Test
     @Order(3)
     void the_source_is_lost_before_a_planned_run_has_committed() {
-        in.primary.ok("annotate", "vmi", "vm-database", "-n", "default", WorkloadPlayers.HANGS + "=yes");
+        in.primary.ok(
+                "annotate", "vmi", "vm-database", "-n", "default", WorkloadPlayers.HANGS + "=yes");
         assertThat(pgctl.type("plan run shop --name too-late --yes --no-wait").code()).isZero();
-        await().atMost(TIMEOUT).until(() -> FailoverWorld.phase(in.primary, "default", "prod-vm-1"), String::isEmpty);
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> FailoverWorld.phase(in.primary, "default", "prod-vm-1"),
+                        String::isEmpty);
         losePrimary();
 
         Kubectl.Answer alone = pgctl.confirm("failover rest -n production --emergency");
-        assertThat(alone.text()).contains("Confirm that cluster1 is off. Recover 1 VM on cluster2? [y/N]");
+        assertThat(alone.text())
+                .contains("Confirm that cluster1 is off. Recover 1 VM on cluster2? [y/N]");
         assertThat(alone.code()).as(alone.text()).isZero();
 
         assertThat(followStatus()).containsExactly(RECOVER, "plan approve");
@@ -142,10 +149,17 @@ class SiteRecoveryE2E {
                 .untilAsserted(
                         () -> {
                             String status = pgctl.type("status").text();
-                            Optional<String> next = NEXT_STEP.matcher(status).results().map(step -> step.group(1)).findFirst();
+                            Optional<String> next =
+                                    NEXT_STEP
+                                            .matcher(status)
+                                            .results()
+                                            .map(step -> step.group(1))
+                                            .findFirst();
                             if (next.isPresent() && typed.size() < 3) {
                                 String said = pgctl.confirm(next.get()).text();
-                                transcript.append("$ pgctl status\n%s$ pgctl %s\n%s".formatted(status, next.get(), said));
+                                transcript.append(
+                                        "$ pgctl status\n%s$ pgctl %s\n%s"
+                                                .formatted(status, next.get(), said));
                                 typed.add(next.get().replaceFirst("^(plan approve) .*", "$1"));
                             }
                             assertThat(runningAtDr()).as("%s%s", transcript, status).hasSize(7);
@@ -153,7 +167,17 @@ class SiteRecoveryE2E {
         assertThat(lastStart(DATA)).as("%s", transcript).isLessThan(firstStart(APP));
         assertThat(lastStart(APP)).as("%s", transcript).isLessThan(firstStart(WEB));
         assertThat(starts(WITHOUT_PLAN)).hasSize(1);
-        await().atMost(TIMEOUT).until(() -> in.quorum.ok("get", "recoveryruns", "-n", "dr-prod", "-o", "jsonpath={range .items[*]}[{.status.state}]{end}"), states -> !states.contains("[]"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                in.quorum.ok(
+                                        "get",
+                                        "recoveryruns",
+                                        "-n",
+                                        "dr-prod",
+                                        "-o",
+                                        "jsonpath={range .items[*]}[{.status.state}]{end}"),
+                        states -> !states.contains("[]"));
         return typed;
     }
 
@@ -164,7 +188,11 @@ class SiteRecoveryE2E {
     }
 
     private List<Long> starts(List<String> vms) {
-        return runningAtDr().stream().filter(run -> vms.contains(run.vm())).map(VmHistories.Run::from).sorted().toList();
+        return runningAtDr().stream()
+                .filter(run -> vms.contains(run.vm()))
+                .map(VmHistories.Run::from)
+                .sorted()
+                .toList();
     }
 
     private long firstStart(List<String> vms) {
@@ -186,6 +214,7 @@ class SiteRecoveryE2E {
     }
 
     private void awaitReady() {
-        in.primary.ok("wait", "pg", "--all", "-A", "--for=condition=ReadyForFailover", "--timeout=240s");
+        in.primary.ok(
+                "wait", "pg", "--all", "-A", "--for=condition=ReadyForFailover", "--timeout=240s");
     }
 }

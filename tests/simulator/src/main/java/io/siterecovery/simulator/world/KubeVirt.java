@@ -37,6 +37,7 @@ public final class KubeVirt {
     private final Map<String, Long> lastRun = new TreeMap<>();
     private final Map<String, Long> lastReady = new TreeMap<>();
     private final Set<String> denied = new HashSet<>();
+    private final Set<String> nodesOn;
     private int pods;
     private double stubborn;
 
@@ -50,6 +51,7 @@ public final class KubeVirt {
             RunTrace trace) {
         this.server = server;
         this.scheduler = new Scheduler(server, nodes);
+        this.nodesOn = new HashSet<>(nodes);
         this.volumes = new Volumes(server, events);
         machines.forEach(m -> this.machines.put(m.toString(), m));
         this.resources = resources;
@@ -205,7 +207,8 @@ public final class KubeVirt {
                 disks.size() < machine.claims().size()
                         ? List.of()
                         : scheduler.eligibleNodes(disks.values(), tolerated(machine));
-        if (able.isEmpty()) {
+        // virt-controller, which creates the pod, is a pod on one of the nodes itself.
+        if (able.isEmpty() || nodesOn.isEmpty()) {
             events.after(EventQueue.SECOND, () -> reconcile(machine.toString()));
             return;
         }
@@ -413,6 +416,7 @@ public final class KubeVirt {
 
     /** A node has lost power. Its VMs stop writing, but the API does not show that yet. */
     void lost(String node) {
+        nodesOn.remove(node);
         for (Guest guest : List.copyOf(guests.values())) {
             if (guest.node.equals(node) && !guest.off) {
                 guest.diedReady = guest.isReady();
@@ -425,6 +429,7 @@ public final class KubeVirt {
 
     /** The node is back. Its kubelet and virt-handler remove the remains of its VMs. */
     void back(String node) {
+        nodesOn.add(node);
         for (Guest guest : List.copyOf(guests.values())) {
             if (guest.node.equals(node) && guest.off && !guest.podGone) {
                 events.after(
