@@ -1268,4 +1268,11 @@ spec:
                 description: "Median duration of an emergency run without its approvals, in seconds. Unset until every other step has been measured."
                 type: integer
                 format: int64
+              warnings:
+                description: "Side effects that a run would have now, such as the removal of test VMs."
+                type: array
+                items:
+                  type: string
+                  maxLength: 1024
+                maxItems: 32
     storage: true

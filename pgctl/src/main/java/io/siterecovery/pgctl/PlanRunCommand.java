@@ -92,6 +92,7 @@ final class PlanRunCommand implements Callable<Integer> {
                                 ? "Writes that have not been replicated will be lost. The stages start in this order: "
                                 : "All groups will be stopped. The stages then start in this order: ")
                         + String.join(", ", stages));
+        plan.at("/status/warnings").forEach(warning -> terminal.warning(warning.asText()));
         if (!force && lost.isEmpty()) {
             return confirmed(terminal, "Run the plan?", emergency ? "--accept-loss" : "--yes");
         }

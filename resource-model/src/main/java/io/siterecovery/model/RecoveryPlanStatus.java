@@ -28,7 +28,13 @@ public record RecoveryPlanStatus(
                 @Nullable SiteRecovery siteRecovery,
         @Schema(
                         "Median duration of an emergency run without its approvals, in seconds. Unset until every other step has been measured.")
-                @Nullable Long estimateSeconds) {
+                @Nullable Long estimateSeconds,
+        @Schema(
+                        value =
+                                "Side effects that a run would have now, such as the removal of test VMs.",
+                        maxLength = RecoveryRunStatus.MAX_STEP_MESSAGE,
+                        maxItems = RecoveryRunStatus.MAX_WARNINGS)
+                @Nullable List<String> warnings) {
 
     public static final String MEETS_OBJECTIVE = "MeetsObjective";
 
@@ -52,6 +58,7 @@ public record RecoveryPlanStatus(
                 lastTestedAt,
                 history,
                 null,
+                null,
                 null);
     }
 
@@ -64,7 +71,21 @@ public record RecoveryPlanStatus(
                 lastTestedAt,
                 history,
                 part,
-                estimateSeconds);
+                estimateSeconds,
+                warnings);
+    }
+
+    public RecoveryPlanStatus withWarnings(List<String> found) {
+        return new RecoveryPlanStatus(
+                observedGeneration,
+                groupCount,
+                conditions,
+                forecast,
+                lastTestedAt,
+                history,
+                siteRecovery,
+                estimateSeconds,
+                found.isEmpty() ? null : found);
     }
 
     public record SiteRecovery(

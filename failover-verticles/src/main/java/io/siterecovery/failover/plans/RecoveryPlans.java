@@ -5,12 +5,14 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.plan.Inventory;
+import io.siterecovery.failover.core.plan.KeptTestWarnings;
 import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.PlanReadiness;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.testfailovers.KeptTests;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;
@@ -29,6 +31,7 @@ public final class RecoveryPlans implements Capability {
     /** Groups change in bursts, and one pass after a burst is enough. */
     private static final Duration DELAY = Duration.ofSeconds(1);
 
+    private final DeploymentServices services;
     private final TenantRuntime runtime;
     private final PlanObjects objects;
     private final RunObserver observer;
@@ -40,6 +43,7 @@ public final class RecoveryPlans implements Capability {
     private @Nullable PlanAssignment assignment;
 
     public RecoveryPlans(DeploymentServices services) {
+        this.services = services;
         this.runtime = services.runtime();
         this.objects = new PlanObjects(services);
         this.observer = new RunObserver(services, objects);
@@ -65,7 +69,9 @@ public final class RecoveryPlans implements Capability {
             groupsChanged |=
                     change instanceof Change.GroupSpec
                             || change instanceof Change.GroupStatus
-                            || change instanceof Change.Group;
+                            || change instanceof Change.Group
+                            || (change instanceof Change.Resource test
+                                    && test.is(ResourceKind.TEST_FAILOVER));
         }
         if (groupsChanged
                 && timer == null
@@ -104,16 +110,19 @@ public final class RecoveryPlans implements Capability {
         RecoveryPlanStatus.SiteRecovery part = assignment.describe(name);
         RecoveryPlanStatus before =
                 ResourceJson.read("status", plan.status(), RecoveryPlanStatus.class);
+        RecoveryPlanSpec spec = ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class);
         RecoveryPlanStatus status =
                 PlanReadiness.of(
-                                ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class),
+                                spec,
                                 plan.meta().generation(),
                                 before,
                                 inventory,
                                 newRuns(name, before),
                                 hooks.of(name, plan, now),
                                 now)
-                        .with(part);
+                        .with(part)
+                        .withWarnings(
+                                KeptTestWarnings.of(spec, inventory, KeptTests.places(services)));
         if (!status.equals(before)) {
             objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
         }

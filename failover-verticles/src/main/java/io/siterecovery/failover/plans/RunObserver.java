@@ -153,7 +153,7 @@ final class RunObserver {
                         .flatMap(definition -> definition.spec().virtualMachines().stream())
                         .map(ProtectionGroupSpec.Member::name)
                         .toList(),
-                new KeptTests(services).of(group));
+                KeptTests.places(services).getOrDefault(group.toString(), List.of()));
     }
 
     static boolean isUnreachable(DeploymentServices services, ClusterId site) {

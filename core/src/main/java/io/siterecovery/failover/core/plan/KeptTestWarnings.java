@@ -1,11 +1,33 @@
 package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Warns that a run removes test VMs, which someone may still be inspecting. */
-final class KeptTestWarnings {
+public final class KeptTestWarnings {
+
+    /**
+     * The warnings of a plan, which a client shows before it asks whether to run it.
+     *
+     * @param keptTests by group, as in {@link RunObservation.Contents}
+     */
+    public static List<String> of(
+            RecoveryPlanSpec plan, Inventory inventory, Map<String, List<String>> keptTests) {
+        if (keptTests.isEmpty()) {
+            return List.of();
+        }
+        return PlanResolver.resolve(plan, inventory, _ -> true).plan().stages().stream()
+                .flatMap(stage -> stage.namedGroups().stream())
+                .map(RunDraft::stepName)
+                .flatMap(group -> warnings(group, keptTests.getOrDefault(group, List.of())))
+                .limit(RecoveryRunStatus.MAX_WARNINGS)
+                .toList();
+    }
 
     /** Call it before any group is touched. A dry run gives the same warning in advance. */
     static void add(RunDraft draft, RunObservation observed, List<Step> groups) {
@@ -14,13 +36,15 @@ final class KeptTestWarnings {
         }
         for (Step step : groups) {
             GroupId group = GroupId.parse(step.name());
-            for (String place : observed.contents().apply(group).keptTests()) {
-                if (!observed.groups().apply(group).isAt(draft.run.target())) {
-                    draft.warn(
-                            "failing over %s removes its test VMs in %s".formatted(group, place));
-                }
-            }
+            warnings(step.name(), observed.contents().apply(group).keptTests())
+                    .filter(_ -> !observed.groups().apply(group).isAt(draft.run.target()))
+                    .forEach(draft::warn);
         }
+    }
+
+    private static Stream<String> warnings(String group, List<String> places) {
+        return places.stream()
+                .map(place -> "failing over %s removes its test VMs in %s".formatted(group, place));
     }
 
     private KeptTestWarnings() {}

@@ -92,7 +92,8 @@ public final class PlanReadiness {
                 tested,
                 history,
                 null,
-                valid ? RtoForecast.withoutApprovals(emergency, samples).orElse(null) : null);
+                valid ? RtoForecast.withoutApprovals(emergency, samples).orElse(null) : null,
+                null);
     }
 
     private static Set<String> names(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {

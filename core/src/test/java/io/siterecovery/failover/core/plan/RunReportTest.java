@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.model.GroupOutcome;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ReportDocument;
 import io.siterecovery.model.ReportDocument.Cell;
@@ -168,6 +169,25 @@ class RunReportTest extends RunScene {
         end(WEB, "Completed");
 
         assertThat(run.status().warnings())
+                .containsExactly(
+                        "failing over shop/web removes its test VMs in namespace lab on west");
+    }
+
+    @Test
+    void a_plan_warns_only_of_the_test_vms_of_its_own_groups() {
+        List<String> lab = List.of("namespace lab on west");
+        assertThat(
+                        KeptTestWarnings.of(
+                                ResourceJson.read(
+                                        "spec",
+                                        json("{'stages':[" + stages + "]}"),
+                                        RecoveryPlanSpec.class),
+                                new Inventory(
+                                        inventory,
+                                        true,
+                                        List.of(EAST, WEST),
+                                        _ -> Optional.empty()),
+                                Map.of(WEB, lab, "stranger/web", lab)))
                 .containsExactly(
                         "failing over shop/web removes its test VMs in namespace lab on west");
     }
