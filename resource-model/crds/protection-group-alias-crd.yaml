@@ -607,6 +607,38 @@ spec:
                       - cluster
                       - nodes
                       - ids
+                    launcher:
+                      description: "Size of the VM's last launcher pod, which the capacity check expects at the other site."
+                      type: object
+                      properties:
+                        memoryBytes:
+                          description: Requested memory in bytes.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        cpuMillis:
+                          description: Requested CPU in millicores.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        memoryLimitBytes:
+                          description: Memory limit in bytes.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        cpuLimitMillis:
+                          description: CPU limit in millicores.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        vmSize:
+                          description: "Hash of the size in the VM's spec at that time. After a resize, the pod's size is estimated instead."
+                          type: string
+                          maxLength: 16
+                      required:
+                      - memoryBytes
+                      - cpuMillis
+                      - vmSize
                   required:
                   - name
                   - state

@@ -1120,6 +1120,30 @@ components:
           description: "Required pod affinity rules, as <namespace> <labels>"
           items:
             type: "string"
+        launcher:
+          $ref: "#/components/schemas/PodSize"
+        vcpus:
+          type: "integer"
+          description: "The guest's CPUs; absent if the VM states no memory"
+    PodSize:
+      type: "object"
+      description: "The requests and limits of a launcher pod, which include KubeVirt's overhead."
+      required:
+        - "memory"
+        - "cpu"
+      properties:
+        memory:
+          type: "integer"
+          description: "Requested bytes"
+        cpu:
+          type: "integer"
+          description: "Requested millicores"
+        memoryLimit:
+          type: "integer"
+          description: "In bytes; absent if the pod has none"
+        cpuLimit:
+          type: "integer"
+          description: "In millicores; absent if the pod has none"
     io.siterecovery.virtual-machine-instance.observed.v1:
       title: "io.siterecovery.virtual-machine-instance.observed.v1"
       type: "object"
@@ -1184,6 +1208,8 @@ components:
         node:
           type: "string"
           description: "spec.nodeName; absent until scheduled"
+        size:
+          $ref: "#/components/schemas/PodSize"
     io.siterecovery.persistent-volume-claim.observed.v1:
       title: "io.siterecovery.persistent-volume-claim.observed.v1"
       type: "object"

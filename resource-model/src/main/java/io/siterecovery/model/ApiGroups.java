@@ -210,6 +210,9 @@ public final class ApiGroups {
     /** Label that users set to {@code true} on a VM that a RecoveryRun may stop to make room. */
     public static final String SUSPENDABLE = PREFIX + "suspendable";
 
+    /** On a ProtectionGroup: {@code capacity} or {@code all} obstacles refuse no failover. */
+    public static final String IGNORE_OBSTACLES = PREFIX + "ignore-obstacles";
+
     /**
      * On a VM that a RecoveryRun has stopped: {@code <deployment>/<plan>/<former run strategy>}.
      */

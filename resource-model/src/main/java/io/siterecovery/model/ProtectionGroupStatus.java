@@ -203,7 +203,19 @@ public record ProtectionGroupStatus(
             @Schema(
                             "Set after a split brain: data that the VM wrote and the active "
                                     + "site does not have.")
-                    @Nullable DivergedData divergence) {
+                    @Nullable DivergedData divergence,
+            @Schema(
+                            "Size of the VM's last launcher pod, which the capacity check expects at the other site.")
+                    @Nullable Launcher launcher) {
+
+        public MemberStatus(
+                String name,
+                String state,
+                @Nullable String reason,
+                @Nullable List<VolumeStatus> volumes,
+                @Nullable DivergedData divergence) {
+            this(name, state, reason, volumes, divergence, null);
+        }
 
         public MemberStatus(
                 String name,
@@ -213,6 +225,17 @@ public record ProtectionGroupStatus(
             this(name, state, reason, volumes, null);
         }
     }
+
+    public record Launcher(
+            @Schema(value = "Requested memory in bytes.", min = 0) long memoryBytes,
+            @Schema(value = "Requested CPU in millicores.", min = 0) long cpuMillis,
+            @Schema(value = "Memory limit in bytes.", min = 0) @Nullable Long memoryLimitBytes,
+            @Schema(value = "CPU limit in millicores.", min = 0) @Nullable Long cpuLimitMillis,
+            @Schema(
+                            value =
+                                    "Hash of the size in the VM's spec at that time. After a resize, the pod's size is estimated instead.",
+                            maxLength = 16)
+                    String vmSize) {}
 
     /** The data that the repair of a split brain, or of replicas that differ, discards. */
     public record DivergedData(

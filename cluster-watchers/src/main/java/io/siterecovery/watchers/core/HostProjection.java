@@ -2,6 +2,7 @@ package io.siterecovery.watchers.core;
 
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.siterecovery.events.cluster.HostNeeds;
+import io.siterecovery.events.cluster.PodSize;
 import io.siterecovery.model.definition.PodAffinity;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class HostProjection {
      * @param instance {@code spec.template.spec} of a VM
      */
     static @Nullable HostNeeds needs(Tree instance, PodAffinity affinity) {
+        PodSize launcher = LauncherSize.estimate(instance.at("domain"));
         HostNeeds needs =
                 new HostNeeds(
                         cpuCapabilities(instance),
@@ -61,7 +63,9 @@ final class HostProjection {
                                 .toList(),
                         amounts(instance),
                         affinity.apart(),
-                        affinity.beside());
+                        affinity.beside(),
+                        launcher,
+                        launcher == null ? null : LauncherSize.vcpus(instance.at("domain")));
         return needs.equals(HostNeeds.NONE) ? null : needs;
     }
 

@@ -101,7 +101,8 @@ public final class Projections {
                             meta,
                             virtualMachineOf(object),
                             tree.at("status", "phase").textOr(""),
-                            tree.at("spec", "nodeName").text());
+                            tree.at("spec", "nodeName").text(),
+                            LauncherSize.of(json(tree.at("spec"))));
             case PERSISTENT_VOLUME_CLAIM ->
                     new PersistentVolumeClaimFact(
                             meta,

@@ -14,6 +14,7 @@ import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.cluster.PodSize;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
@@ -357,7 +358,9 @@ class ProjectionsTest {
                                 List.of("dedicated=db:NoSchedule", "gpu"),
                                 Map.of("cpu", 8000L, "memory", 2L << 30, "nvidia.com/A10", 2L),
                                 List.of("zone app=db"),
-                                List.of("shop app=web")));
+                                List.of("shop app=web"),
+                                new PodSize(3520L << 20, 8000, 3520L << 20, 8000L),
+                                8));
     }
 
     @Test

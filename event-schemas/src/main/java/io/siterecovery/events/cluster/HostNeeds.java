@@ -14,13 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param apart required anti-affinity rules, as topology key and VM labels: {@code
  *     kubernetes.io/hostname app=db}
  * @param beside required pod affinity rules, as namespace and labels: {@code shop app=cache}
+ * @param launcher the size that KubeVirt gives the VM's pod with its default settings; absent if
+ *     the VM states no memory
+ * @param vcpus the guest's CPUs; absent if the VM states no memory
  */
 public record HostNeeds(
         @Nullable List<String> processor,
         @Nullable List<String> tolerations,
         @Nullable Map<String, Long> amounts,
         @Nullable List<String> apart,
-        @Nullable List<String> beside) {
+        @Nullable List<String> beside,
+        @Nullable PodSize launcher,
+        @Nullable Integer vcpus) {
 
     /** Older versions of KubeVirt do not list the machine types of a node. */
     public static final String MACHINE_TYPE = "machine-type/";
@@ -35,6 +40,15 @@ public record HostNeeds(
             @Nullable List<String> tolerations,
             @Nullable Map<String, Long> amounts) {
         this(processor, tolerations, amounts, null, null);
+    }
+
+    public HostNeeds(
+            @Nullable List<String> processor,
+            @Nullable List<String> tolerations,
+            @Nullable Map<String, Long> amounts,
+            @Nullable List<String> apart,
+            @Nullable List<String> beside) {
+        this(processor, tolerations, amounts, apart, beside, null, null);
     }
 
     public HostNeeds {

@@ -6,6 +6,13 @@ import org.jspecify.annotations.Nullable;
  * A virt-launcher pod (label {@code kubevirt.io=virt-launcher}).
  *
  * @param vm name of the VM it runs
+ * @param size absent in records of older versions
  */
-public record LauncherPodFact(ObjectMeta meta, String vm, String phase, @Nullable String node)
-        implements ClusterFact {}
+public record LauncherPodFact(
+        ObjectMeta meta, String vm, String phase, @Nullable String node, @Nullable PodSize size)
+        implements ClusterFact {
+
+    public LauncherPodFact(ObjectMeta meta, String vm, String phase, @Nullable String node) {
+        this(meta, vm, phase, node, null);
+    }
+}

@@ -2,18 +2,17 @@ package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.Quantity;
-import io.siterecovery.events.cluster.HostNeeds;
-import io.siterecovery.failover.core.definition.RemainingQuota;
-import io.siterecovery.failover.core.definition.RemainingQuota.Bound;
+import io.siterecovery.failover.core.fit.RemainingQuota;
+import io.siterecovery.failover.core.fit.RemainingQuota.Bound;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.PodResources;
 import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads what the ResourceQuotas and LimitRanges of a namespace leave for VMs. */
@@ -31,28 +30,35 @@ public record NamespaceQuotas(Ports ports) {
         return remaining(new SiteNamespace(site, namespace));
     }
 
+    /** Never fails: the site may be unreachable, or have older RBAC roles. */
     private Future<RemainingQuota> remaining(SiteNamespace place) {
-        return Future.all(
-                        read(place, ResourceKind.RESOURCE_QUOTA),
-                        read(place, ResourceKind.LIMIT_RANGE))
-                .map(
+        var quotas = read(place, ResourceKind.RESOURCE_QUOTA);
+        var ranges = read(place, ResourceKind.LIMIT_RANGE);
+        return Future.join(quotas, ranges)
+                .transform(
                         both -> {
                             List<Bound> bounds = new ArrayList<>();
-                            both.<List<GenericKubernetesResource>>resultAt(0)
-                                    .forEach(quota -> quota(place, quota, bounds));
-                            both.<List<GenericKubernetesResource>>resultAt(1)
-                                    .forEach(range -> range(place, range, bounds));
-                            return new RemainingQuota(bounds);
+                            if (quotas.succeeded()) {
+                                quotas.result().forEach(quota -> quota(place, quota, bounds));
+                            }
+                            if (ranges.succeeded()) {
+                                ranges.result().forEach(range -> range(place, range, bounds));
+                            }
+                            Optional<String> unknown =
+                                    Optional.ofNullable(both.cause())
+                                            .map(
+                                                    failure ->
+                                                            "the limits of namespace %s cannot be read: %s"
+                                                                    .formatted(
+                                                                            place.namespace(),
+                                                                            SiteUsage.why(
+                                                                                    failure)));
+                            return Future.succeededFuture(new RemainingQuota(bounds, unknown));
                         });
     }
 
-    /**
-     * A failed read means no known limits: the site may be unreachable, or have older RBAC roles.
-     */
     private Future<List<GenericKubernetesResource>> read(SiteNamespace place, ResourceKind kind) {
-        return ports.cluster(place.site().name())
-                .list(kind, place.namespace(), null)
-                .otherwise(List.of());
+        return ports.cluster(place.site().name()).list(kind, place.namespace(), null);
     }
 
     private static void quota(
@@ -66,7 +72,7 @@ public record NamespaceQuotas(Ports ports) {
         if (!forAll) {
             return;
         }
-        quota.at("/status/hard")
+        quota.at("/spec/hard")
                 .properties()
                 .forEach(
                         hard -> {
@@ -104,16 +110,11 @@ public record NamespaceQuotas(Ports ports) {
     }
 
     private static String from(String kind, GenericKubernetesResource object, SiteNamespace place) {
-        return "%s %s in namespace %s on %s"
-                .formatted(kind, object.getMetadata().getName(), place.namespace(), place.site());
+        return "%s %s in namespace %s"
+                .formatted(kind, object.getMetadata().getName(), place.namespace());
     }
 
-    /** Millicores for CPU, as in {@link HostNeeds}; whole units otherwise. */
-    public static long amount(String resource, JsonNode quantity) {
-        if (quantity.isMissingNode()) {
-            return 0;
-        }
-        BigDecimal amount = Quantity.getAmountInBytes(Quantity.parse(quantity.asText()));
-        return resource.endsWith("cpu") ? amount.movePointRight(3).longValue() : amount.longValue();
+    private static long amount(String resource, JsonNode quantity) {
+        return PodResources.amount(resource, quantity.asText());
     }
 }

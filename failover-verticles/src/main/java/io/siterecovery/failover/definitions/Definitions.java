@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
@@ -119,6 +120,7 @@ public final class Definitions implements Capability {
 
     private Optional<Instant> reconcile(GroupId group) {
         if (views.isInOperation(group)) {
+            limits.forget(group.namespace());
             return createAbsentPolicies(group);
         }
         failoverCaches.remove(group);
@@ -148,11 +150,10 @@ public final class Definitions implements Capability {
         SyncCache memory = memory(group, direction.get(), observed);
         List<List<DefinitionPair>> phases = DefinitionPairs.of(view, observed, direction.get());
         SyncPass pass = new SyncPass(services, writes, group, observed, memory);
-        List<String> exceeded = limits.exceeded(observed, direction.get());
+        RemainingQuota quota = limits.remaining(observed, direction.get().to());
         List<String> waiting =
                 Stream.of(
                                 companions.waiting(group, observed, direction.get()),
-                                exceeded,
                                 included.remarks(),
                                 addresses.remarks())
                         .flatMap(List::stream)
@@ -184,7 +185,7 @@ public final class Definitions implements Capability {
                             .and(included.findings())
                             .and(addresses.findings())
                             .comparedIf(included.isListed())
-                            .with(waiting));
+                            .with(waiting, quota));
         }
         phases.forEach(new SyncAnnotations(services, memory)::seal);
         Optional<Instant> back = syncNotRecovered(group, direction.get(), observed);
@@ -194,7 +195,7 @@ public final class Definitions implements Capability {
                         companions.requeueAt(group),
                         shared.recheckAt(),
                         noNamespace.map(_ -> runtime.now().plus(NamespaceCopies.RETRY)),
-                        NamespaceLimits.requeueAt(exceeded, runtime.now()))
+                        NamespaceLimits.requeueAt(observed, direction.get().to(), quota))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }

@@ -2,29 +2,24 @@ package io.siterecovery.failover.definitions;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.HostNeeds;
-import io.siterecovery.events.cluster.VirtualMachineDefinition;
-import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.adapter.NamespaceQuotas;
-import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.RemainingQuota;
+import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.fit.RemainingQuota;
+import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.model.GroupObservation;
-import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
- * Finds VMs that ResourceQuotas or LimitRanges at the standby site would prevent from starting.
- * These objects are not watched, so they are polled, once for all groups in a namespace.
+ * Provides the ResourceQuotas and LimitRanges at the standby site for a group's readiness. These
+ * objects are not watched, so they are polled, once for all groups in a namespace.
  */
 final class NamespaceLimits {
 
@@ -44,57 +39,47 @@ final class NamespaceLimits {
         this.ports = ports;
     }
 
-    /** The limits that the group's VMs exceed, as text. */
-    List<String> exceeded(GroupObservation observed, Direction direction) {
-        Map<String, Map<String, Long>> sizes = new TreeMap<>();
-        observed
-                .site(direction.from())
-                .map(GroupObservation.Site::members)
-                .orElse(List.of())
-                .stream()
-                .filter(member -> member.vm().isPresent())
-                .forEach(member -> sizes.put(member.name(), size(member)));
-        if (sizes.isEmpty()) {
-            return List.of();
-        }
-        SiteNamespace place = new SiteNamespace(direction.to(), observed.group().namespace());
+    RemainingQuota remaining(GroupObservation observed, ClusterId site) {
+        SiteNamespace place = new SiteNamespace(site, observed.group().namespace());
         CachedResult last = results.get(place);
         if (last != null) {
-            List<String> before = await(last.remaining()).exceededBy(sizes);
-            if (observed.now()
-                    .isBefore(
-                            last.at()
-                                    .plus(
-                                            before.isEmpty()
-                                                    ? CACHE_TTL
-                                                    : CACHE_TTL_WHILE_EXCEEDED))) {
+            RemainingQuota before = await(last.remaining());
+            Duration ttl =
+                    isExceeded(observed, site, before) ? CACHE_TTL_WHILE_EXCEEDED : CACHE_TTL;
+            if (observed.now().isBefore(last.at().plus(ttl))) {
                 return before;
             }
         }
         Future<RemainingQuota> remaining =
-                new NamespaceQuotas(ports).remaining(place.site(), place.namespace());
+                new NamespaceQuotas(ports).remaining(site, place.namespace());
         results.put(place, new CachedResult(remaining, observed.now()));
-        return await(remaining).exceededBy(sizes);
+        return await(remaining);
     }
 
-    /**
-     * @param exceeded the last result of {@link #exceeded}
-     */
-    static Optional<Instant> requeueAt(List<String> exceeded, Instant now) {
-        return exceeded.isEmpty()
+    /** A failover changes what is used at both sites. */
+    void forget(String namespace) {
+        results.keySet().removeIf(place -> place.namespace().equals(namespace));
+    }
+
+    /** A limit that keeps a VM from starting, or soon might, is read again without an event. */
+    static Optional<Instant> requeueAt(
+            GroupObservation observed, ClusterId site, RemainingQuota quota) {
+        return quota.bounds().isEmpty()
                 ? Optional.empty()
-                : Optional.of(now.plus(CACHE_TTL_WHILE_EXCEEDED));
+                : Optional.of(
+                        observed.now()
+                                .plus(
+                                        isExceeded(observed, site, quota)
+                                                ? CACHE_TTL_WHILE_EXCEEDED
+                                                : CACHE_TTL));
     }
 
-    private static Map<String, Long> size(Member member) {
-        return member.instance()
-                .map(VirtualMachineInstanceFact::amounts)
-                .or(
-                        () ->
-                                member.vm()
-                                        .map(VirtualMachineFact::definition)
-                                        .map(VirtualMachineDefinition::host)
-                                        .map(HostNeeds::amounts))
-                .orElse(Map.of());
+    private static boolean isExceeded(
+            GroupObservation observed, ClusterId site, RemainingQuota quota) {
+        Usage usage = Usage.UNREAD.withQuotas(Map.of(observed.group().namespace(), quota));
+        return !quota.bounds().isEmpty()
+                && new GroupFit(observed)
+                        .check(site, usage).obstacles().stream()
+                                .anyMatch(one -> one.cause() == Obstacle.Cause.QUOTA);
     }
 }

@@ -80,6 +80,10 @@ final class FailoverMemory {
         }
     }
 
+    boolean isIn(FailoverStep which) {
+        return step == which;
+    }
+
     /** Enters a step, discarding the query results of the previous one. */
     void enter(FailoverStep next) {
         if (next == step) {

@@ -5,14 +5,18 @@ import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverRequest;
+import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.failover.SimilarNames;
+import io.siterecovery.failover.core.fit.StartCheck;
+import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.power.Sides;
+import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -39,8 +43,15 @@ public final class FailoverObserver {
     }
 
     Preflight.Observed preflight(Stored stored, Instant now) {
+        return preflight(stored, now, Usage.UNREAD);
+    }
+
+    /**
+     * @param usage of the target, read for this request
+     */
+    Preflight.Observed preflight(Stored stored, Instant now, Usage usage) {
         FailoverRequest order = stored.order();
-        Subject subject = subject(order, now);
+        Subject subject = subject(order, now, usage);
         Optional<ClusterId> target =
                 tenant.siteOf(order.spec().targetCluster()).map(ClusterId::new);
         return new Preflight.Observed(
@@ -121,7 +132,8 @@ public final class FailoverObserver {
 
     /** Whether a request is for this group. */
     boolean isFor(FailoverRequest order, GroupId group, Instant now) {
-        return subject(order, now) instanceof Subject.Known(var found, _, _) && found.equals(group);
+        return subject(order, now, Usage.UNREAD) instanceof Subject.Known(var found, _, _)
+                && found.equals(group);
     }
 
     private Taints taints(Subject subject, Optional<ClusterId> target, Instant now) {
@@ -131,7 +143,7 @@ public final class FailoverObserver {
                 : Taints.NONE;
     }
 
-    private Subject subject(FailoverRequest order, Instant now) {
+    private Subject subject(FailoverRequest order, Instant now, Usage usage) {
         List<GroupId> named =
                 views.groups().stream()
                         .filter(g -> g.name().equals(order.spec().protectionGroup()))
@@ -158,8 +170,14 @@ public final class FailoverObserver {
                     .<Subject>map(why -> new Subject.Invalid(group, why))
                     .orElseGet(Subject.Unknown::new);
         }
+        StartCheck start =
+                tenant.siteOf(order.spec().targetCluster())
+                        .map(site -> new GroupFit(observed).check(new ClusterId(site), usage))
+                        .orElse(StartCheck.CLEAR);
         return new Subject.Known(
-                group, summarize(observed, order), vms -> summarize(observed.of(vms), order));
+                group,
+                summarize(observed, order, start),
+                vms -> summarize(observed.of(vms), order, start.narrowedTo(vms::contains)));
     }
 
     private Subject invalidOnQuorumCluster(FailoverRequest order, String why) {
@@ -191,11 +209,13 @@ public final class FailoverObserver {
                         && views.isDefinedOnQuorumCluster(group));
     }
 
-    private ObservedGroup summarize(GroupObservation observed, FailoverRequest order) {
+    private ObservedGroup summarize(
+            GroupObservation observed, FailoverRequest order, StartCheck start) {
         return new GroupReport(observed)
                 .preflightInput(
                         tenant.siteOf(order.spec().targetCluster()).map(ClusterId::new),
-                        order.isEmergency());
+                        order.isEmergency(),
+                        start);
     }
 
     GroupObservation group(GroupId group, Instant now) {
@@ -223,7 +243,10 @@ public final class FailoverObserver {
                 Taints.observed(group.taints().toRemoveAt(plan.target()))
                         .withCheck(Optional.ofNullable(memory.affectedGroups)),
                 group.frozenBy(),
-                hold);
+                hold,
+                memory.isIn(FailoverStep.CLOSING)
+                        ? new GroupFit(group).check(plan.target(), Usage.UNREAD).obstacles()
+                        : List.of());
     }
 
     private Side diagnosed(ClusterId cluster, GroupObservation group) {

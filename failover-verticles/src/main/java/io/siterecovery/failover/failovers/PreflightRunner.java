@@ -9,11 +9,13 @@ import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.OutageRefusals;
 import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.Taints.Check;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.FailoverStore;
+import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -29,6 +31,8 @@ final class PreflightRunner {
     private final TenantView view;
     private final String deployment;
     private final TaintRemoval taintRemoval;
+    private final TargetUsage usage;
+    private final TenantRuntime runtime;
 
     PreflightRunner(
             DeploymentServices services, FailoverObserver observer, TaintRemoval taintRemoval) {
@@ -38,6 +42,8 @@ final class PreflightRunner {
         this.view = services.view();
         this.deployment = services.tenant().name();
         this.taintRemoval = taintRemoval;
+        this.usage = new TargetUsage(services);
+        this.runtime = services.runtime();
     }
 
     FailoverState evaluate(Pending pending, Stored stored, Preflight.Observed observed) {
@@ -67,28 +73,40 @@ final class PreflightRunner {
     }
 
     /**
-     * Evaluates a request. Groups on tainted nodes are looked up last, and only if all other checks
-     * pass.
+     * Evaluates a request. API servers are queried last, and only if all other checks pass: for
+     * what is in use at the target of a planned failover, and for the groups on tainted nodes.
      */
     private FailoverState evaluateNew(Pending pending, Stored stored, Preflight.Observed observed) {
         FailoverRequest order = isTooLate(stored) ? stored.order().asCancelled() : stored.order();
-        if (observed.taints().isEmpty()) {
-            return decisions.preflight(pending, order, observed);
+        Preflight.Observed current = observed;
+        FailoverState next = ifNoGroupIsAffected(pending, order, current);
+        Optional<FailoverPlan> stopping =
+                FailoverStore.planOf(next).filter(plan -> !plan.isEmergency() && !plan.isRetry());
+        if (stopping.isPresent()) {
+            Usage read = usage.read(stopping.get(), stored.fact());
+            current = observer.preflight(stored, runtime.now(), read);
+            next = ifNoGroupIsAffected(pending, order, current);
         }
-        Optional<Check> unaffected = Optional.of(new Check(observed.now(), AffectedGroups.NONE));
-        FailoverState otherwise =
-                decisions.preflight(pending, order, observed.withTaintCheck(unaffected));
-        Optional<FailoverPlan> plan = FailoverStore.planOf(otherwise);
-        return plan.isEmpty()
-                ? otherwise
+        Optional<FailoverPlan> plan = FailoverStore.planOf(next);
+        return plan.isEmpty() || current.taints().isEmpty()
+                ? next
                 : decisions.preflight(
                         pending,
                         order,
-                        observed.withTaintCheck(
+                        current.withTaintCheck(
                                 taintRemoval.findAffectedGroups(
                                         plan.get().group(),
                                         plan.get().target(),
-                                        observed.taints().blocking())));
+                                        current.taints().blocking())));
+    }
+
+    private FailoverState ifNoGroupIsAffected(
+            Pending pending, FailoverRequest order, Preflight.Observed observed) {
+        Optional<Check> unaffected = Optional.of(new Check(observed.now(), AffectedGroups.NONE));
+        return decisions.preflight(
+                pending,
+                order,
+                observed.taints().isEmpty() ? observed : observed.withTaintCheck(unaffected));
     }
 
     private boolean isTooLate(Stored stored) {

@@ -150,6 +150,8 @@ final class RunEffects {
         Suspensions vms = new Suspensions(services, run, batch.site());
         try {
             return switch (batch) {
+                case RunEffect.CheckTarget _ ->
+                        new TargetRoom(services, run).readAgain().problems();
                 case RunEffect.SuspendVms(_, var names) -> vms.suspend(names);
                 case RunEffect.ResumeVms(_, var names) -> vms.resume(names);
                 case RunEffect.ResumeNamespaces(_, var namespaces) -> vms.resumeAll(namespaces);

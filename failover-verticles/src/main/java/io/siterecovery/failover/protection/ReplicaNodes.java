@@ -7,9 +7,11 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.ObjectName;
-import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.core.protection.ReplicaSiting;
 import io.siterecovery.failover.core.protection.ReplicaSiting.Host;
 import io.siterecovery.failover.core.protection.ReplicaSiting.Neighbor;
@@ -73,23 +75,23 @@ final class ReplicaNodes {
         }
         List<String> standby = chosen(there, request);
         if (standby.isEmpty() && !hosts(there).isEmpty()) {
-            Room.Vm demand = views.demand(new ClusterId(there), vm, definition.get());
-            standby = siting(there, demand, rules).best(demand.nodes());
+            Demand demand = views.demand(new ClusterId(there), vm, definition.get());
+            standby = siting(there, demand, rules).best(accepted(there, demand));
             if (standby.isEmpty()) {
-                return Optional.of(refusal(there, demand, definition.get()));
+                return Optional.of(refusal(there, demand));
             }
         }
         List<String> active = chosen(here, request);
         if (active.isEmpty()) {
             // The VM's disks may tie it to any of these nodes, so none is left out.
-            Room.Vm demand = views.demand(new ClusterId(here), vm, definition.get());
+            Demand demand = views.demand(new ClusterId(here), vm, definition.get());
             active =
                     Optional.ofNullable(running(here).get(vm))
                             .map(List::of)
                             .orElseGet(
                                     () ->
                                             siting(here, demand, rules)
-                                                    .ranked(List.copyOf(demand.nodes())));
+                                                    .ranked(List.copyOf(accepted(here, demand))));
         }
         standby.stream()
                 .findFirst()
@@ -101,16 +103,18 @@ final class ReplicaNodes {
         }
     }
 
-    private String refusal(String cluster, Room.Vm demand, VirtualMachineDefinition definition) {
+    private Set<String> accepted(String cluster, Demand demand) {
+        return StartCheck.nodesFor(views.nodes(new ClusterId(cluster)), demand);
+    }
+
+    private String refusal(String cluster, Demand demand) {
         String why =
-                views.lacking(new ClusterId(cluster), demand.name(), definition)
-                        .map(lacking -> "it requires " + lacking)
+                StartCheck.alone(views.nodes(new ClusterId(cluster)), demand)
+                        .map(Obstacle::detail)
                         .orElse(
-                                demand.nodes().isEmpty()
-                                        ? "the nodes that fit are cordoned or not ready"
-                                        : "its podAntiAffinity, or that of another VM, rules out the nodes that fit");
+                                "its podAntiAffinity, or that of another VM, rules out the nodes that fit");
         return "no node of %s can run VM %s: %s. Protection continues when there is such a node"
-                .formatted(cluster, demand.name().name(), why);
+                .formatted(cluster, demand.name(), why);
     }
 
     /** Where the request's replicas are, or are about to be. All disks of a VM share one node. */
@@ -136,7 +140,7 @@ final class ReplicaNodes {
         return Stream.concat(placed, planned).findFirst().orElse(List.of());
     }
 
-    private ReplicaSiting siting(String cluster, Room.Vm own, Map<ObjectName, PodAffinity> rules) {
+    private ReplicaSiting siting(String cluster, Demand own, Map<ObjectName, PodAffinity> rules) {
         Map<ObjectName, String> nodes = running(cluster);
         for (Request other : new RequestList(ports, view).cached()) {
             chosen(cluster, other).stream()
@@ -149,7 +153,8 @@ final class ReplicaNodes {
                         nodes.putIfAbsent(reservation.vm(), node);
                     }
                 });
-        nodes.remove(own.name());
+        ObjectName name = new ObjectName(own.namespace(), own.name());
+        nodes.remove(name);
         List<Neighbor> neighbors =
                 nodes.entrySet().stream()
                         .map(
@@ -158,17 +163,17 @@ final class ReplicaNodes {
                                                 other.getValue(),
                                                 amounts(cluster, other.getKey()),
                                                 between(
-                                                        own.name(),
+                                                        name,
                                                         other.getKey(),
                                                         rules,
                                                         PodAffinity::apartFrom),
                                                 between(
-                                                        own.name(),
+                                                        name,
                                                         other.getKey(),
                                                         rules,
                                                         PodAffinity::near)))
                         .toList();
-        return new ReplicaSiting(own.name().toString(), own.amounts(), hosts(cluster), neighbors);
+        return new ReplicaSiting(own.qualifiedName(), own.requests(), hosts(cluster), neighbors);
     }
 
     /** The rules of either VM bind both, because the other one cannot move later. */
@@ -243,7 +248,7 @@ final class ReplicaNodes {
 
     private Map<String, Long> amounts(String cluster, ObjectName vm) {
         return definition(vm)
-                .map(definition -> views.demand(new ClusterId(cluster), vm, definition).amounts())
+                .map(definition -> views.demand(new ClusterId(cluster), vm, definition).requests())
                 .orElse(Map.of());
     }
 

@@ -225,6 +225,7 @@ final class GroupObserver {
                 view.heldVms(cluster.name(), group.namespace()),
                 taints.closed(cluster),
                 new Replications(view, tenant).ofReplacement(cluster),
-                register.invalidEdit(cluster, group));
+                register.invalidEdit(cluster, group),
+                members.nodes(cluster));
     }
 }

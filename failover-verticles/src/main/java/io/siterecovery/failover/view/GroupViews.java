@@ -7,6 +7,8 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
@@ -17,7 +19,6 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.plan.ObjectName;
-import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.NodeTaint;
@@ -164,15 +165,13 @@ public final class GroupViews {
         return rosters.affected(change).stream().mapToInt(observer::size).min().orElse(0);
     }
 
-    /** What a VM needs of a site, and the nodes that accept it. */
-    public Room.Vm demand(ClusterId site, ObjectName vm, VirtualMachineDefinition definition) {
+    /** What a VM needs of a site. */
+    public Demand demand(ClusterId site, ObjectName vm, VirtualMachineDefinition definition) {
         return members.demand(site, vm, definition);
     }
 
-    /** Why no node of a site could run a VM, even if all were empty. */
-    public Optional<String> lacking(
-            ClusterId site, ObjectName vm, VirtualMachineDefinition definition) {
-        return members.lacking(site, vm, definition);
+    public Nodes nodes(ClusterId site) {
+        return members.nodes(site);
     }
 
     /** The group of a VM. */

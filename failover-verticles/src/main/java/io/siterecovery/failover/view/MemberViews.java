@@ -3,17 +3,24 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.HostNeeds;
+import io.siterecovery.events.cluster.LauncherPodFact;
+import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.cluster.PodSize;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.ObjectName;
-import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +81,8 @@ final class MemberViews {
                         .map(claim -> disks.of(cluster.name(), namespace, claim, name, members))
                         .toList(),
                 rosters.takenBy(cluster, group, name),
-                vm.flatMap(v -> noNode(cluster, v, namespace, name, members)),
+                vm.map(VirtualMachineFact::definition)
+                        .map(definition -> demand(cluster, namespace, name, definition)),
                 local);
     }
 
@@ -111,55 +119,73 @@ final class MemberViews {
                 name);
     }
 
-    private Optional<String> noNode(
-            ClusterId cluster,
-            VirtualMachineFact vm,
-            String namespace,
-            String name,
-            Collection<String> members) {
-        VirtualMachineDefinition definition = vm.definition();
-        if (definition == null) {
-            return Optional.empty();
+    Nodes nodes(ClusterId cluster) {
+        Map<String, NodeFact> nodes = new HashMap<>();
+        view.list(cluster.name(), ResourceKind.NODE, "")
+                .forEach(
+                        (name, fact) -> {
+                            if (fact instanceof NodeFact node) {
+                                nodes.put(name, node);
+                            }
+                        });
+        return new Nodes(nodes, passedTaints);
+    }
+
+    /** For a VM that may be in no group, and so has no remembered size. */
+    Demand demand(ClusterId cluster, ObjectName vm, VirtualMachineDefinition definition) {
+        Optional<PodSize> running =
+                sites.stream()
+                        .flatMap(
+                                site ->
+                                        view
+                                                .launchers(site.name(), vm.namespace(), vm.name())
+                                                .stream())
+                        .map(LauncherPodFact::size)
+                        .filter(Objects::nonNull)
+                        .findFirst();
+        return demand(cluster, vm.namespace(), vm.name(), definition)
+                .with(running, Demand.Ignored.NOTHING);
+    }
+
+    private Demand demand(
+            ClusterId cluster, String namespace, String name, VirtualMachineDefinition definition) {
+        Demand vm =
+                Demand.of(
+                        namespace,
+                        name,
+                        definition,
+                        sizeByType(namespace, name),
+                        networkDevices(cluster, definition));
+        return vm.among(replicaNodes(cluster, namespace, name), takenNodes(cluster, vm));
+    }
+
+    /** By anti-affinity rule of a VM, the nodes on which other VMs with that rule run. */
+    private Map<String, Set<String>> takenNodes(ClusterId cluster, Demand vm) {
+        if (vm.apart().isEmpty()) {
+            return Map.of();
         }
-        Map<String, ClusterFact> nodes = view.list(cluster.name(), ResourceKind.NODE, "");
-        return fit(cluster, definition, namespace, name)
-                .lackingOn(nodes)
-                .or(
-                        () ->
-                                new SeparateNodes(
-                                                view,
-                                                sites,
-                                                cluster,
-                                                namespace,
-                                                members,
-                                                (other, needs) ->
-                                                        fit(cluster, needs, namespace, other))
-                                        .lackingFor(name, definition));
-    }
-
-    Room.Vm demand(ClusterId cluster, ObjectName vm, VirtualMachineDefinition definition) {
-        NodeFit fit = fit(cluster, definition, vm.namespace(), vm.name());
-        return new Room.Vm(
-                vm,
-                fit.amounts(),
-                fit.readyNodes(view.list(cluster.name(), ResourceKind.NODE, "")));
-    }
-
-    private NodeFit fit(
-            ClusterId cluster, VirtualMachineDefinition definition, String namespace, String name) {
-        return new NodeFit(
-                definition,
-                sizeByType(namespace, name),
-                networkDevices(cluster, definition),
-                passedTaints,
-                replicaNodes(cluster, namespace, name));
-    }
-
-    /** What each node of a site lacks for a VM on its own; empty if one can run it. */
-    Optional<String> lacking(
-            ClusterId cluster, ObjectName vm, VirtualMachineDefinition definition) {
-        return fit(cluster, definition, vm.namespace(), vm.name())
-                .lackingOn(view.list(cluster.name(), ResourceKind.NODE, ""));
+        Map<String, Set<String>> taken = new HashMap<>();
+        view.list(cluster.name(), ResourceKind.VIRTUAL_MACHINE_INSTANCE, vm.namespace())
+                .forEach(
+                        (other, fact) -> {
+                            if (fact instanceof VirtualMachineInstanceFact guest
+                                    && !other.equals(vm.name())
+                                    && !guest.isFinal()
+                                    && guest.node() != null) {
+                                String node = guest.node();
+                                definition(cluster, vm.namespace(), other)
+                                        .map(VirtualMachineFact::definition)
+                                        .map(VirtualMachineDefinition::host)
+                                        .map(HostNeeds::apart)
+                                        .orElse(List.of())
+                                        .forEach(
+                                                rule ->
+                                                        taken.computeIfAbsent(
+                                                                        rule, _ -> new HashSet<>())
+                                                                .add(node));
+                            }
+                        });
+        return taken;
     }
 
     /** The frontend PVCs have the same names at both sites, so either site's VM will do. */

@@ -9,6 +9,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.ManualTime;
@@ -17,6 +18,10 @@ import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.fit.Usage;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -63,10 +68,13 @@ class NamespaceLimitsTest {
                         List.of(),
                         YAML.readTree("virtualMachines: [{name: web}, {name: cache}]"),
                         YAML.readTree("{}")));
+        view.apply(
+                FactKey.reachability("west"),
+                new ReachabilityFact(true, true, Instant.EPOCH, "west", ""));
         var needs = new HostNeeds(null, null, Map.of("memory", 4L << 30, "cpu", 1500L));
         for (String name : List.of("web", "cache")) {
             view.apply(
-                    new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", name),
+                    new FactKey("west", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", name),
                     new VirtualMachineFact(
                             meta(),
                             true,
@@ -86,17 +94,15 @@ class NamespaceLimitsTest {
 
     @Test
     void an_exceeded_quota_is_reported_for_all_vms_together() throws Exception {
-        quota("{requests.memory: 10Gi, requests.cpu: '3', pods: '2', limits.memory: 1Gi}", "");
+        quota("{requests.memory: 10Gi, requests.cpu: '3', pods: '2', limits.memory: 16Gi}", "");
         assertThat(exceeded(Duration.ZERO)).isEmpty();
         quota("{requests.memory: 10Gi, cpu: '3', pods: '5'}", "{requests.memory: 3Gi, pods: '4'}");
         assertThat(exceeded(Duration.ofMinutes(9))).as("not asked again yet").isEmpty();
-        String of = "ResourceQuota compute in namespace shop on west has only ";
+        String of = "ResourceQuota compute in namespace shop has only ";
         assertThat(exceeded(Duration.ofMinutes(10)))
                 .containsExactlyInAnyOrder(
-                        "the group's VMs need 8192 MiB of memory, but "
-                                + of
-                                + "7168 MiB of memory available",
-                        "the group's VMs need 2 pods, but " + of + "1 pods available");
+                        "the VMs need 8192 MiB of memory, but " + of + "7168 MiB of memory left",
+                        "the VMs need 2 pods, but " + of + "1 pod left");
         quota("{requests.memory: 20Gi}", "");
         assertThat(exceeded(Duration.ofMinutes(11))).as("asked again soon").isEmpty();
     }
@@ -113,8 +119,8 @@ class NamespaceLimitsTest {
         ObjectNode other =
                 (ObjectNode)
                         YAML.readTree(
-                                "{metadata: {name: jobs, namespace: shop}, spec: {scopes: [Terminating]},"
-                                        + " status: {hard: {pods: '0'}}}");
+                                "{metadata: {name: jobs, namespace: shop}, spec: {scopes: [Terminating],"
+                                        + " hard: {pods: '0'}}}");
         west.create(ResourceKind.RESOURCE_QUOTA, KubernetesJson.object(other));
         assertThat(exceeded(Duration.ZERO)).isEmpty();
     }
@@ -131,7 +137,7 @@ class NamespaceLimitsTest {
                                                 + " {type: PersistentVolumeClaim, max: {storage: 1}}]}}")));
         assertThat(exceeded(Duration.ZERO))
                 .contains(
-                        "VM web needs 4096 MiB of memory, but LimitRange small in namespace shop on west"
+                        "needs 4096 MiB of memory, but LimitRange small in namespace shop"
                                 + " allows only 2048 MiB of memory")
                 .hasSize(2);
     }
@@ -143,9 +149,18 @@ class NamespaceLimitsTest {
         assertThat(exceeded(Duration.ZERO)).isEmpty();
     }
 
+    @Test
+    void a_failover_ends_the_life_of_a_cached_quota() throws Exception {
+        quota("{pods: '2'}", "{pods: '2'}");
+        assertThat(exceeded(Duration.ZERO)).hasSize(2);
+        quota("{pods: '2'}", "");
+        limits.forget("shop");
+        assertThat(exceeded(Duration.ZERO)).isEmpty();
+    }
+
     private void quota(String hard, String used) throws JsonProcessingException {
         String quota =
-                "{metadata: {name: compute, namespace: shop}, status: {hard: %s, used: %s}}"
+                "{metadata: {name: compute, namespace: shop}, spec: {hard: %s}, status: {used: %s}}"
                         .formatted(hard, used.isEmpty() ? "{}" : used);
         west.delete(ResourceKind.RESOURCE_QUOTA, "shop", "compute", null);
         west.create(
@@ -154,14 +169,16 @@ class NamespaceLimitsTest {
     }
 
     private List<String> exceeded(Duration after) {
-        return limits.exceeded(
+        GroupObservation observed =
                 new GroupViews(
                                 view,
                                 SampleTenant.between("east", "west"),
                                 _ -> Optional.empty(),
                                 _ -> Findings.NONE)
-                        .observe(GROUP, "us", Instant.EPOCH.plus(after)),
-                WAY);
+                        .observe(GROUP, "us", Instant.EPOCH.plus(after));
+        Usage usage = Usage.UNREAD.withQuotas(Map.of("shop", limits.remaining(observed, WAY.to())));
+        return new GroupFit(observed)
+                .check(WAY.to(), usage).obstacles().stream().map(Obstacle::detail).toList();
     }
 
     private static ObjectMeta meta() {

@@ -18,6 +18,9 @@ import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -109,7 +112,7 @@ class ReplicaNodesTest {
         assertThat(protect(vm("second", gpu, ""))).containsExactly("c");
         assertThat(protect(vm("chosen", gpu, "", "host=c"))).containsExactly("c");
         assertThat(refusal(vm("lost", gpu, "", "host=d")))
-                .startsWith("no node of west can run VM lost: it requires labels host=d");
+                .startsWith("no node of west can run VM lost: requires a node with labels host=d");
     }
 
     @Test
@@ -154,17 +157,24 @@ class ReplicaNodesTest {
                                         vm,
                                         "{}",
                                         "{nodeName: b, frontendPVC: %s-drbd}".formatted(vm)));
-        var db = new ObjectName("shop", "db");
-        assertThat(services.views().demand(WEST, db, definition("db")).nodes())
+        assertThat(StartCheck.nodesFor(services.views().nodes(WEST), demand("db")))
                 .containsExactly("b");
-        assertThat(services.views().lacking(WEST, db, definition("db"))).isEmpty();
-        assertThat(services.views().lacking(WEST, new ObjectName("shop", "big"), definition("big")))
-                .contains("49152 MiB of memory; its replicas tie it to b");
+        assertThat(obstacle("db")).isEmpty();
+        assertThat(obstacle("big"))
+                .contains("the replica's node b has no room for 49152 MiB of memory");
 
         replica("log", "{}", "{nodeName: a, frontendPVC: db-drbd}");
-        assertThat(services.views().demand(WEST, db, definition("db")).nodes()).isEmpty();
-        assertThat(services.views().lacking(WEST, db, definition("db")))
-                .contains("the replicas of all its disks, which are on a and b");
+        assertThat(obstacle("db"))
+                .contains(
+                        "requires a node with the replicas of all its disks, which are on a and b");
+    }
+
+    private Demand demand(String vm) {
+        return services.views().demand(WEST, new ObjectName("shop", vm), definition(vm));
+    }
+
+    private Optional<String> obstacle(String vm) {
+        return StartCheck.alone(services.views().nodes(WEST), demand(vm)).map(Obstacle::detail);
     }
 
     private List<String> protect(Request request) {
@@ -259,7 +269,7 @@ class ReplicaNodesTest {
                         true,
                         false,
                         List.of(taints),
-                        Map.of("host", name),
+                        Map.of("host", name, "kubevirt.io/schedulable", "true"),
                         null,
                         allocatable));
     }

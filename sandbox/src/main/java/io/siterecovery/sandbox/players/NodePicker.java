@@ -37,6 +37,7 @@ final class NodePicker {
         return view.nodes.all().stream()
                 .filter(n -> machines.contains(name(n)))
                 .filter(NodePicker::isReady)
+                .filter(n -> selected(n, Map.of("kubevirt.io/schedulable", "true")))
                 .filter(n -> selected(n, KubeVirt.nodeSelector(vmi)))
                 .filter(affinity::allows)
                 .filter(n -> tolerated(n, KubeVirt.tolerations(vmi)))

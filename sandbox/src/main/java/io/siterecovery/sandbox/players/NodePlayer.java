@@ -91,7 +91,7 @@ final class NodePlayer implements WorkQueue.Work {
 
     private Map<String, ?> status(String name, String ready) {
         // Has room for the VMs of the largest benchmark.
-        Map<String, String> resources = Map.of("cpu", "16", "memory", "1Ti", "pods", "250");
+        Map<String, String> resources = Map.of("cpu", "512", "memory", "4Ti", "pods", "250");
         return Map.of(
                 "status",
                 Map.of(

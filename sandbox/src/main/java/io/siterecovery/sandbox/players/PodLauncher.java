@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -156,9 +155,6 @@ final class PodLauncher {
         for (String claim : KubeVirt.pvcs(vmi)) {
             volumes.add(Map.of("name", claim, "persistentVolumeClaim", Map.of("claimName", claim)));
         }
-        Object requests =
-                Objects.requireNonNullElse(
-                        vmi.get("spec", "domain", "resources", "requests"), Map.of());
         String uid = vmi.getMetadata().getUid();
         return Map.of(
                 "apiVersion",
@@ -195,7 +191,7 @@ final class PodLauncher {
                                         "image",
                                         "sandbox/virt-launcher",
                                         "resources",
-                                        Map.of("requests", requests))),
+                                        LauncherResources.of(vmi))),
                         "volumes",
                         volumes));
     }

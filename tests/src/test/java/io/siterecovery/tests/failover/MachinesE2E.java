@@ -196,10 +196,8 @@ class MachinesE2E {
                                 .replace("domain:", "nodeSelector: {kept: a}\n      domain:"));
         in.primary.apply(group(CANONICAL, NAMESPACE, "placed", "placed"));
         healthy(in.primary, NAMESPACE, "placed");
-        String lacking = "a node for VM placed (requires labels kept=a)";
-        await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(readiness()).contains("cluster2 is missing " + lacking));
+        String lacking = "placed: requires a node with labels kept=a";
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(readiness()).contains(lacking));
         in.primary.apply(failover(CANONICAL, NAMESPACE, "placed-1", "placed", "dr"));
         assertThat(refusal(in.primary, NAMESPACE, "placed-1")).contains(lacking);
         assertThat(phase(in.primary, NAMESPACE, "placed")).isEqualTo("Running");

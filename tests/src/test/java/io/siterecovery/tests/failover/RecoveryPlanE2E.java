@@ -264,7 +264,7 @@ class RecoveryPlanE2E {
         runs.start("full", "allGroups: {from: primary}, targetCluster: dr, dryRun: true");
         assertThat(runs.end("full"))
                 .startsWith("Failed Refused")
-                .contains("cluster2 lacks capacity: no node has room for default/group-1-vm-1");
+                .contains("group-1-vm-1", "no node has room for 1314 MiB of memory");
         runs.start("dry", "plan: shop, targetCluster: dr, dryRun: true");
 
         assertThat(runs.end("dry")).startsWith("Completed Ready");
@@ -413,7 +413,7 @@ class RecoveryPlanE2E {
                 metadata: {name: runner, namespace: default, labels: {siterecovery.trilio.io/suspendable: "true"}}
                 spec:
                   runStrategy: Always
-                  template: {spec: {domain: {devices: {}, resources: {requests: {memory: 3Gi}}}}}
+                  template: {spec: {domain: {devices: {}, resources: {requests: {memory: 4Gi}}}}}
                 """);
         in.dr.ok("wait", "vm/runner", "-n", OTHER, "--for=condition=Ready", "--timeout=120s");
         String used = in.dr.field("vmi", "runner", OTHER, "{.status.nodeName}");
@@ -421,8 +421,8 @@ class RecoveryPlanE2E {
                 in.dr.ok("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")
                         .split(" ", -1)) {
             in.dr.apply(
-                    "---\n{apiVersion: v1, kind: Pod, metadata: {name: %s, namespace: kube-system}, spec: {nodeName: %s, containers: [{name: a, image: a, resources: {requests: {memory: %dGi}}}]}}"
-                            .formatted(node, node, node.equals(used) ? 1021 : 1024));
+                    "---\n{apiVersion: v1, kind: Pod, metadata: {name: %s, namespace: kube-system}, spec: {nodeName: %s, containers: [{name: a, image: a, resources: {requests: {memory: %dMi}}}]}}"
+                            .formatted(node, node, (4 << 20) - (node.equals(used) ? 4400 : 0)));
         }
     }
 

@@ -27,6 +27,8 @@ class StuckE2E {
     private static final String STUCK = "prod-vm-1";
     private static final String OTHER = "prod-vm-2";
     private static final String MAINTENANCE = "example.com/maintenance";
+    private static final String IGNORE = CANONICAL + "/ignore-obstacles";
+    private static final String READINESS = "{.status.conditions[?(@.type=='ReadyForFailover')]";
 
     private final FailoverWorld in;
 
@@ -117,6 +119,58 @@ class StuckE2E {
         healthy(in.dr, NAMESPACE, GROUP);
         in.dr.apply(failover(CANONICAL, NAMESPACE, "whole-again", GROUP, "primary"));
         completes(in.dr, NAMESPACE, "whole-again");
+    }
+
+    @Test
+    void a_cordoned_target_refuses_a_planned_failover_unless_a_user_overrides_it() {
+        String before = field(in.primary, "vmi", STUCK, "{.metadata.uid}");
+        in.dr.ok("cordon", "-l", "kubevirt.io/schedulable");
+        try {
+            readinessBecomes("NoFitNode");
+            in.primary.apply(failover(CANONICAL, NAMESPACE, "cordoned", GROUP, "dr"));
+            assertThat(refusal(in.primary, NAMESPACE, "cordoned"))
+                    .contains(STUCK, "are cordoned", "uncordon a node");
+
+            in.dr.ok("annotate", "pg", GROUP, "-n", NAMESPACE, IGNORE + "=all");
+            readinessBecomes("Ready");
+            assertThat(field(in.primary, "pg", GROUP, READINESS + ".message}"))
+                    .contains("ignored on cluster2", "are cordoned");
+        } finally {
+            in.dr.ok("uncordon", "-l", "kubevirt.io/schedulable");
+            in.dr.ok("annotate", "pg", GROUP, "-n", NAMESPACE, IGNORE + "-");
+        }
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> field(in.primary, "pg", GROUP, READINESS + ".message}"),
+                        text -> !text.contains("cordoned"));
+        assertThat(field(in.primary, "vmi", STUCK, "{.metadata.uid}")).isEqualTo(before);
+    }
+
+    /** Each guest has 1 GiB, so only KubeVirt's overhead exceeds the quota. */
+    @Test
+    void a_quota_is_read_when_a_failover_is_requested() {
+        String before = field(in.primary, "vmi", STUCK, "{.metadata.uid}");
+        in.dr.apply(
+                "---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: small, namespace: %s}, spec: {hard: {requests.memory: 2Gi}}}"
+                        .formatted(NAMESPACE));
+        try {
+            in.primary.apply(failover(CANONICAL, NAMESPACE, "over-quota", GROUP, "dr"));
+            assertThat(refusal(in.primary, NAMESPACE, "over-quota"))
+                    .contains("the VMs need 2628 MiB of memory, but ResourceQuota small");
+        } finally {
+            in.dr.ok("delete", "resourcequota", "small", "-n", NAMESPACE);
+        }
+        assertThat(field(in.primary, "vmi", STUCK, "{.metadata.uid}")).isEqualTo(before);
+        assertThat(field(in.dr, "pg", GROUP, "{.status.virtualMachines[0].launcher.memoryBytes}"))
+                .as("the standby site remembers the size of the pod")
+                .isEqualTo(Long.toString(1314L << 20));
+    }
+
+    private void readinessBecomes(String reason) {
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> field(in.primary, "pg", GROUP, READINESS + ".reason}"),
+                        reason::equals);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.definition;
 
+import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
 import java.util.List;
@@ -14,18 +15,20 @@ import java.util.stream.Stream;
  * @param compared whether every resource has been compared since it last changed
  * @param count number of resources
  * @param waiting why VMs could not start there immediately even though all resources are synced
+ * @param quota of the namespace there
  */
 public record Findings(
         Optional<ClusterId> site,
         boolean compared,
         int count,
         List<Finding> findings,
-        List<String> waiting) {
+        List<String> waiting,
+        RemainingQuota quota) {
 
     public static final Findings NONE = new Findings(Optional.empty(), false, 0, List.of());
 
     public Findings(Optional<ClusterId> site, boolean compared, int count, List<Finding> findings) {
-        this(site, compared, count, findings, List.of());
+        this(site, compared, count, findings, List.of(), RemainingQuota.UNLIMITED);
     }
 
     public Findings {
@@ -33,8 +36,8 @@ public record Findings(
         waiting = List.copyOf(waiting);
     }
 
-    public Findings with(List<String> vmsWaiting) {
-        return new Findings(site, compared, count, findings, vmsWaiting);
+    public Findings with(List<String> vmsWaiting, RemainingQuota left) {
+        return new Findings(site, compared, count, findings, vmsWaiting, left);
     }
 
     public Findings and(List<Finding> more) {
@@ -43,19 +46,20 @@ public record Findings(
                 compared,
                 count,
                 Stream.concat(findings.stream(), more.stream()).toList(),
-                waiting);
+                waiting,
+                quota);
     }
 
     /**
      * @param listed whether all resources that have to be compared are known
      */
     public Findings comparedIf(boolean listed) {
-        return new Findings(site, compared && listed, count, findings, waiting);
+        return new Findings(site, compared && listed, count, findings, waiting, quota);
     }
 
     public Findings of(Predicate<Finding> which) {
         return new Findings(
-                site, compared, count, findings.stream().filter(which).toList(), waiting);
+                site, compared, count, findings.stream().filter(which).toList(), waiting, quota);
     }
 
     /** The findings that prevent VMs from starting at the given site. */

@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.failover.PartialFailover.Result;
 import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
+import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.EmergencyProof;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Decides which VMs a request can fail over, before anything is changed. */
 record Candidates(
@@ -74,16 +74,21 @@ record Candidates(
     List<NotRecovered> unableToStart(Set<String> vms) {
         return vms.stream()
                 .flatMap(
-                        vm -> {
-                            List<MissingPrerequisite> lacks =
-                                    group.parts().of(Set.of(vm)).missingAtTarget();
-                            return lacks.isEmpty()
-                                    ? Stream.of()
-                                    : Stream.of(
-                                            new NotRecovered(
-                                                    vm, MissingPrerequisite.remedy(lacks, target)));
-                        })
+                        vm ->
+                                whyNot(group.parts().of(Set.of(vm)))
+                                        .map(why -> new NotRecovered(vm, why))
+                                        .stream())
                 .toList();
+    }
+
+    /** A repeated failover stops nothing, so it lets its VMs wait for a node. */
+    private Optional<String> whyNot(ObservedGroup vm) {
+        if (!vm.missingAtTarget().isEmpty()) {
+            return Optional.of(MissingPrerequisite.remedy(vm.missingAtTarget(), target));
+        }
+        return vm.obstacles().isEmpty() || source.equals(target)
+                ? Optional.empty()
+                : Optional.of(VmMessages.cannotStart(target, vm.obstacles()));
     }
 
     Set<String> members() {

@@ -300,6 +300,13 @@ public final class FailoverPolicy {
                     ? stay(s, new ReadTopicEnds())
                     : verificationSteps.begin(observed.topicEnds().get());
         }
+        if (!plan.isEmergency() && !observed.obstacles().isEmpty()) {
+            // The target has changed since preflight, and this is the last moment at which the VMs
+            // still run.
+            return rollback.begin(
+                    ReadinessCause.CannotStart.of(
+                            plan.group(), plan.target(), observed.obstacles()));
+        }
         if (!observed.source().isFencedWith(ownership.fencingToken(deployment, plan.group()))) {
             return stay(s);
         }

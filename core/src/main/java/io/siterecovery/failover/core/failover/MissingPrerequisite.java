@@ -7,18 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A resource or a node that a site needs to run a group, and does not have.
+ * A resource that a site needs to run a group, and does not have.
  *
  * @param vm the VM that cannot start without it; empty if {@code what} is a sync error
  * @param nowhere the VM itself exists at neither site, so it cannot be synced
- * @param isNode what is missing is a node on which the VM can be scheduled
  */
-public record MissingPrerequisite(
-        Optional<String> vm, String what, boolean nowhere, boolean isNode) {
-
-    public MissingPrerequisite(Optional<String> vm, String what, boolean nowhere) {
-        this(vm, what, nowhere, false);
-    }
+public record MissingPrerequisite(Optional<String> vm, String what, boolean nowhere) {
 
     public MissingPrerequisite(String what) {
         this(Optional.empty(), what, false);

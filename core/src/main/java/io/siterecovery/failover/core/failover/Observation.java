@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * @param cancelled a user has cancelled or deleted the Failover
  * @param taints DRBD's taints that keep VMs off the target's nodes, if they are to be removed
  * @param frozen evidence that the GroupOwnership is outdated; empty if there is none
+ * @param obstacles what would keep VMs from starting at the target; known until they are stopped
  */
 public record Observation(
         Instant now,
@@ -48,7 +50,41 @@ public record Observation(
         boolean cancelled,
         Taints taints,
         Optional<String> frozen,
-        Hold hold) {
+        Hold hold,
+        List<Obstacle> obstacles) {
+
+    public Observation(
+            Instant now,
+            String instanceId,
+            Optional<ObservedOwnership> ownership,
+            Side source,
+            Side target,
+            Replication replication,
+            Fence fence,
+            Optional<Map<String, Long>> topicEnds,
+            Optional<SourceInspection> inspection,
+            boolean desiredStateWritten,
+            boolean cancelled,
+            Taints taints,
+            Optional<String> frozen,
+            Hold hold) {
+        this(
+                now,
+                instanceId,
+                ownership,
+                source,
+                target,
+                replication,
+                fence,
+                topicEnds,
+                inspection,
+                desiredStateWritten,
+                cancelled,
+                taints,
+                frozen,
+                hold,
+                List.of());
+    }
 
     public Observation(
             Instant now,
@@ -434,7 +470,8 @@ public record Observation(
                         cancelled,
                         taints,
                         frozen,
-                        hold);
+                        hold,
+                        obstacles.stream().filter(one -> !vms.contains(one.vm())).toList());
     }
 
     /** Ignores what remains of stopping VMs on source hosts that are confirmed to be off. */
@@ -455,7 +492,8 @@ public record Observation(
                         cancelled,
                         taints,
                         frozen,
-                        hold);
+                        hold,
+                        obstacles);
     }
 
     Set<String> lostHosts(ClusterId at, ClusterId from) {

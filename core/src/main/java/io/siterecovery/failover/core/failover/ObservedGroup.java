@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Replication;
@@ -13,13 +14,14 @@ import java.util.Optional;
  * The facts about a group that preflight evaluates.
  *
  * @param failure why the group itself is {@code Failed}; empty if it is not
- * @param missingAtTarget resources and nodes that the target needs and does not have
+ * @param missingAtTarget resources that the target needs and does not have
  * @param replication what DRBD reports about the group's disks
  * @param syncing the missing resources are being synced to the target
  * @param refused why planned failovers are refused, whatever the state of the VMs
  * @param frozen evidence that the GroupOwnership is outdated; empty if there is none
  * @param remarks additional messages for a dry run
  * @param stuck what prevents VMs from stopping at the source
+ * @param obstacles what would keep VMs from starting at the target; empty in an emergency
  */
 public record ObservedGroup(
         Optional<Ownership> ownership,
@@ -32,7 +34,35 @@ public record ObservedGroup(
         Optional<Refusal> refused,
         Optional<String> frozen,
         List<String> remarks,
-        StopObstacles stuck) {
+        StopObstacles stuck,
+        List<Obstacle> obstacles) {
+
+    public ObservedGroup(
+            Optional<Ownership> ownership,
+            Optional<String> failure,
+            Health health,
+            List<MissingPrerequisite> missingAtTarget,
+            Map<ClusterId, Side> sides,
+            Replication replication,
+            boolean syncing,
+            Optional<Refusal> refused,
+            Optional<String> frozen,
+            List<String> remarks,
+            StopObstacles stuck) {
+        this(
+                ownership,
+                failure,
+                health,
+                missingAtTarget,
+                sides,
+                replication,
+                syncing,
+                refused,
+                frozen,
+                remarks,
+                stuck,
+                List.of());
+    }
 
     /**
      * @param reason what is wrong or unknown; empty if healthy

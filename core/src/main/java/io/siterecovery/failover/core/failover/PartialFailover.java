@@ -1,7 +1,9 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.failover.Preflight.Parts;
+import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -95,16 +97,22 @@ final class PartialFailover {
                 : new FailoverCheck.Refused(all);
     }
 
-    /** Whether the VM has no disks to verify, and nothing is missing for it at the target. */
+    /** Whether the VM has no disks to verify, and nothing keeps it from starting at the target. */
     private static boolean hasNothingToVerify(ObservedGroup alone) {
-        return alone.replication().volumes().isEmpty() && alone.missingAtTarget().isEmpty();
+        return alone.replication().volumes().isEmpty()
+                && alone.missingAtTarget().isEmpty()
+                && alone.obstacles().isEmpty();
     }
 
     private NotRecovered leave(String vm, ObservedGroup alone, Refusal why) {
+        if (!alone.missingAtTarget().isEmpty()) {
+            return new NotRecovered(
+                    vm, MissingPrerequisite.remedy(alone.missingAtTarget(), target));
+        }
         return new NotRecovered(
                 vm,
-                alone.missingAtTarget().isEmpty()
-                        ? why.message()
-                        : MissingPrerequisite.remedy(alone.missingAtTarget(), target));
+                why.cause() instanceof ReadinessCause.CannotStart
+                        ? VmMessages.cannotStart(target, alone.obstacles())
+                        : why.message());
     }
 }

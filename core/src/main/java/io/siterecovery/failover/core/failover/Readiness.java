@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.refusal.Cause;
@@ -51,12 +52,14 @@ public record Readiness(List<Refusal> blockers, List<Refusal> notYet) {
         // What an unreachable site is missing is unknown, and replication may recover with it.
         boolean unreachable = !isReachable(at, source) || !isReachable(at, target);
         if (isReachable(at, target) && !at.missingAtTarget().isEmpty()) {
-            // Missing resources are about to be synced, but waiting does not produce a node.
-            boolean passes =
-                    at.syncing()
-                            && !at.missingAtTarget().stream().allMatch(MissingPrerequisite::isNode);
-            (passes || unreachable ? notYet : wrong)
+            // Missing resources are about to be synced.
+            (at.syncing() || unreachable ? notYet : wrong)
                     .add(resourcesMissing(group, target, at.missingAtTarget()));
+        }
+        if (!at.obstacles().isEmpty()) {
+            boolean temporary = at.obstacles().stream().allMatch(Obstacle::isTemporary);
+            (temporary || unreachable ? notYet : wrong)
+                    .add(new Refusal(ReadinessCause.CannotStart.of(group, target, at.obstacles())));
         }
         // Replication to an unreachable site cannot be repaired, so it is only listed as a detail.
         if (at.health().state() != State.HEALTHY && !unreachable) {
@@ -105,11 +108,6 @@ public record Readiness(List<Refusal> blockers, List<Refusal> notYet) {
 
     static Refusal resourcesMissing(
             GroupId group, ClusterId target, List<MissingPrerequisite> missing) {
-        if (missing.stream().allMatch(MissingPrerequisite::isNode)) {
-            return new Refusal(
-                    new ReadinessCause.NoSuitableNode(
-                            group, target, MissingPrerequisite.names(missing)));
-        }
         List<String> unknownVms =
                 missing.stream()
                         .filter(MissingPrerequisite::nowhere)

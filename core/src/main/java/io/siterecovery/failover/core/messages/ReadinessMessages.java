@@ -83,15 +83,16 @@ final class ReadinessMessages {
                                     Message.RETRY)
                             .details(List.of(c.error()));
             case ReadinessCause.SiteUnreachable c -> siteUnreachable(c);
-            case ReadinessCause.NoSuitableNode c ->
+            case ReadinessCause.CannotStart c ->
                     Message.of(
-                                    Reason.NO_FIT_NODE,
-                                    "some VMs of %s cannot be scheduled on any node of %s",
+                                    c.lacksRoom()
+                                            ? Reason.INSUFFICIENT_CAPACITY
+                                            : Reason.NO_FIT_NODE,
+                                    "some VMs of %s cannot start on %s",
                                     c.group(),
                                     c.target())
-                            .next(
-                                    "change a node there to meet the VM's requirements, or relax them")
-                            .details(List.of(VmMessages.missing(c.target(), c.missing())));
+                            .next("%s", c.remedy())
+                            .details(c.obstacles());
             case ReadinessCause.ResourcesMissing c -> resourcesMissing(c);
             case ReadinessCause.Resyncing c ->
                     Message.of(

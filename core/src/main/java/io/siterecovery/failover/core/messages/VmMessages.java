@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.messages;
 
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.refusal.ManualAction;
 import io.siterecovery.failover.core.refusal.PendingVms;
@@ -101,6 +102,14 @@ public final class VmMessages {
 
     public static String resourcesMissing(ClusterId target, List<String> missing) {
         return missing(target, missing) + "; once this is fixed, " + retry(target);
+    }
+
+    public static String cannotStart(ClusterId target, List<Obstacle> obstacles) {
+        return "it cannot start on %s: %s; once this is fixed, %s"
+                .formatted(
+                        target,
+                        Message.list(obstacles.stream().map(Obstacle::detail).toList()),
+                        retry(target));
     }
 
     public static String needsManualAction(ManualAction action, ClusterId target) {

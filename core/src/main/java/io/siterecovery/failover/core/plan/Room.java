@@ -1,35 +1,40 @@
 package io.siterecovery.failover.core.plan;
 
-import io.siterecovery.failover.core.definition.RemainingQuota;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Nodes;
+import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.fit.StartCheck;
+import io.siterecovery.failover.core.fit.Usage;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
- * The capacity of a run's target, and what the run needs of it. Amounts are {@code memory} in
- * bytes, {@code cpu} in millicores, and devices as a count.
+ * A run's target, and what the run needs of it.
  *
- * @param free by node, what the requests of its pods leave. A node without an entry has no known
- *     limit
  * @param stages the VMs that have to start, by stage
- * @param quotas by namespace
- * @param unread why some pods are not counted
  */
-public record Room(
-        Map<String, Map<String, Long>> free,
-        List<List<Vm>> stages,
-        List<Vm> suspendable,
-        Map<String, RemainingQuota> quotas,
-        Optional<String> unread) {
+public record Room(Nodes nodes, Usage usage, List<List<Demand>> stages) {
 
-    /**
-     * @param nodes those that accept the VM; for a suspendable VM, the one on which it runs
-     */
-    public record Vm(ObjectName name, Map<String, Long> amounts, Set<String> nodes) {
+    public static final Room EMPTY = new Room(Nodes.UNKNOWN, Usage.UNREAD, List.of());
 
-        long memory() {
-            return amounts.getOrDefault("memory", 0L);
+    StartCheck check() {
+        return StartCheck.of(nodes, usage, stages);
+    }
+
+    /** What keeps VMs from starting, with the next step; empty if nothing does. */
+    public List<String> problems() {
+        return problems(check().obstacles());
+    }
+
+    static List<String> problems(List<Obstacle> all) {
+        if (all.isEmpty()) {
+            return List.of();
         }
+        String remedy = Obstacle.remedy(all);
+        return List.of(
+                "%s. %s%s"
+                        .formatted(
+                                Lists.first(Obstacle.describe(all, Obstacle::qualifiedName), "; "),
+                                Character.toUpperCase(remedy.charAt(0)),
+                                remedy.substring(1)));
     }
 }

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
+import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.model.RecoveryPlanSpec.Suspend;
 import java.util.List;
@@ -18,32 +19,43 @@ final class RoomSteps {
         this.observed = observed;
     }
 
-    /** Returns whether the capacity is checked. A shortfall ends any run but an emergency. */
+    /** Returns whether the target is checked. An obstacle ends any run but an emergency. */
     boolean check() {
         if (draft.suspended == null && observed.room().isPresent()) {
-            Room room = observed.room().get();
-            Placement.Result placed = Placement.of(room);
-            draft.suspended = placed.suspend();
-            room.unread()
-                    .ifPresent(
-                            why ->
-                                    draft.warn(
-                                            "the capacity of %s was checked only in part: %s"
-                                                    .formatted(run.target(), why)));
-            if (!placed.shortfalls().isEmpty()) {
-                lacks(Lists.first(placed.shortfalls(), "; "));
-            }
-            if (run.isDryRun() && !placed.suspend().isEmpty()) {
-                draft.warn("a run would suspend " + Lists.first(placed.suspend(), ", "));
+            StartCheck check = observed.room().get().check();
+            draft.suspended = check.suspend();
+            check.remarks(run.target().name()).forEach(draft::warn);
+            // The dry runs of a planned run's groups have waited for temporary obstacles to clear.
+            boolean waited = !run.isEmergency() && !run.isTest();
+            lacks(
+                    Room.problems(
+                            check.obstacles().stream()
+                                    .filter(one -> !(waited && one.isTemporary()))
+                                    .toList()));
+            if (run.isDryRun() && !check.suspend().isEmpty()) {
+                draft.warn("a run would suspend " + Lists.first(check.suspend(), ", "));
             }
         }
         return draft.suspended != null;
     }
 
-    private void lacks(String what) {
+    /**
+     * Checks once more before anything is stopped, because hooks and approvals may have taken
+     * hours, and then suspends VMs. Returns whether that is done.
+     */
+    boolean prepare() {
+        var problems = draft.await(new RunEffect.CheckTarget(run.target()), observed);
+        problems.ifPresent(this::lacks);
+        return problems.isPresent() && (draft.failure != null || suspend());
+    }
+
+    private void lacks(List<String> problems) {
+        if (problems.isEmpty()) {
+            return;
+        }
         String text =
-                "%s lacks capacity: %s. Add nodes, raise the quota, or stop other VMs there%s"
-                        .formatted(run.target(), what, run.isTest() ? "" : " with spec.suspend");
+                "some VMs cannot start on %s: %s"
+                        .formatted(run.target(), Lists.first(problems, "; "));
         if (run.isEmergency()) {
             draft.warn(text);
         } else {
@@ -57,8 +69,7 @@ final class RoomSteps {
             return true;
         }
         var problems = draft.await(new RunEffect.SuspendVms(run.target(), suspended()), observed);
-        problems.filter(found -> !found.isEmpty())
-                .ifPresent(found -> lacks(Lists.first(found, "; ")));
+        problems.ifPresent(this::lacks);
         return problems.isPresent();
     }
 

@@ -50,6 +50,9 @@ public sealed interface RunEffect {
         ClusterId site();
     }
 
+    /** Reads the target again, and reports what would keep the run's VMs from starting. */
+    record CheckTarget(ClusterId site) implements Batch {}
+
     /**
      * @param vms each {@code <namespace>/<name>}
      */

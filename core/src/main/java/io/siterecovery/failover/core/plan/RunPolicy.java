@@ -183,7 +183,7 @@ public final class RunPolicy {
     }
 
     private void prepare() {
-        if (!actions.run(run.plan().stepsBeforeStop()) || !room.suspend()) {
+        if (!actions.run(run.plan().stepsBeforeStop()) || !room.prepare()) {
             waitIn(Phase.PREPARING, "preparing to stop the service on " + run.source());
         } else if (draft.failure != null) {
             draft.enter(Phase.ROLLING_BACK, "");

@@ -31,8 +31,6 @@ public record ReplicaSiting(
     public record Neighbor(
             String node, Map<String, Long> amounts, Set<String> apartBy, Set<String> nearBy) {}
 
-    private static final String RUNS_VMS = "kubevirt.io/schedulable";
-
     /**
      * The best nodes, the one with the most memory left first; empty if anti-affinity rules out
      * all. A full site still gets the replicas, because it need not run all VMs at once.
@@ -40,11 +38,7 @@ public record ReplicaSiting(
      * @param accepted the nodes that could run the VM if they were empty
      */
     public List<String> best(Set<String> accepted) {
-        List<String> nodes =
-                preferring(
-                        List.copyOf(accepted),
-                        node -> label(node, RUNS_VMS).equals(Optional.of("true")));
-        nodes = nodes.stream().filter(this::keepsApart).toList();
+        List<String> nodes = accepted.stream().filter(this::keepsApart).toList();
         return ranked(preferring(preferring(nodes, this::isNear), this::hasRoom));
     }
 

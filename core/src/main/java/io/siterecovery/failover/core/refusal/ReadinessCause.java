@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.refusal;
 
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import java.util.List;
@@ -35,8 +36,26 @@ public sealed interface ReadinessCause extends Cause {
             GroupId group, ClusterId site, ClusterId target, List<String> replication)
             implements ReadinessCause {}
 
-    record NoSuitableNode(GroupId group, ClusterId target, List<String> missing)
-            implements ReadinessCause {}
+    /**
+     * @param lacksRoom capacity or quota is the first thing to fix
+     */
+    record CannotStart(
+            GroupId group,
+            ClusterId target,
+            boolean lacksRoom,
+            String remedy,
+            List<String> obstacles)
+            implements ReadinessCause {
+
+        public static CannotStart of(GroupId group, ClusterId target, List<Obstacle> obstacles) {
+            return new CannotStart(
+                    group,
+                    target,
+                    Obstacle.firstCause(obstacles).isEstimate(),
+                    Obstacle.remedy(obstacles),
+                    Obstacle.describe(obstacles, Obstacle::vm));
+        }
+    }
 
     /**
      * @param unknownVms members that exist at neither site

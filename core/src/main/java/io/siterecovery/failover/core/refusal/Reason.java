@@ -30,6 +30,7 @@ public enum Reason {
     NAME_USED("NameUsed"),
     NEVER_SAFE("NeverSafe"),
     NO_FIT_NODE("NoFitNode"),
+    INSUFFICIENT_CAPACITY("InsufficientCapacity"),
     NOT_ACTIVE_SITE("NotActiveSite"),
     NOT_ANSWERING("NotAnswering"),
     NOT_CONNECTED("NotConnected"),

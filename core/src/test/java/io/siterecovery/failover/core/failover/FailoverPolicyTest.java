@@ -31,6 +31,7 @@ import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -46,6 +47,19 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class FailoverPolicyTest extends FailoverScene {
+
+    @Test
+    void an_obstacle_that_appears_after_preflight_is_found_before_anything_is_stopped() {
+        world.source = side(Power.UP);
+        assertThat(decide(new Closing(plan(), LATER)).next()).isInstanceOf(StoppingVms.class);
+
+        world.obstacles =
+                List.of(new Obstacle("shop", "vm", Obstacle.Cause.CORDONED, "n2 is cordoned"));
+        assertThat(decide(new Closing(plan(), LATER)).next())
+                .isInstanceOfSatisfying(
+                        FailoverState.RollingBack.class,
+                        back -> assertThat(back.why().message()).contains("vm: n2 is cordoned"));
+    }
 
     @Test
     void closes_before_anything_is_stopped() {

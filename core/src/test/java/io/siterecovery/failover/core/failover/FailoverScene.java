@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -106,6 +107,7 @@ abstract class FailoverScene {
         Taints taints = Taints.NONE;
         Optional<String> frozen = Optional.empty();
         Observation.Hold hold = Observation.Hold.NONE;
+        List<Obstacle> obstacles = List.of();
 
         Observation observe() {
             return new Observation(
@@ -122,7 +124,8 @@ abstract class FailoverScene {
                     cancelled,
                     taints,
                     frozen,
-                    hold);
+                    hold,
+                    obstacles);
         }
     }
 }

@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
@@ -78,6 +79,7 @@ abstract class PreflightScene {
     boolean lockGivesWay;
     Replication replication = replication(sourceReport(), targetReport());
     StopObstacles stuck = StopObstacles.NOTHING;
+    List<Obstacle> obstacles = List.of();
 
     void tainted(AffectedGroups whom) {
         taints =
@@ -174,7 +176,8 @@ abstract class PreflightScene {
                 refused.map(why -> new Refusal("NotTakenOn", why)),
                 frozen,
                 List.of("estimate: 6 s"),
-                stuck);
+                stuck,
+                obstacles.stream().filter(one -> which.test(one.vm())).toList());
     }
 
     static MissingPrerequisite lacks(String vm, String what) {

@@ -14,11 +14,10 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.failover.FailoverStep;
-import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
-import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -78,19 +77,6 @@ class GroupReportTest extends GroupScene {
         settled();
         target.claimPhase = "Pending";
         assertThat(statuses().getLast().status().state()).isEqualTo("Active");
-        target.noNode = Optional.of("labels zone=a");
-        assertThat(ready().reason()).isEqualTo("NoFitNode");
-        assertThat(ready().status()).as("waiting does not help").isEqualTo("False");
-        assertThat(ready().message()).contains("a node for VM vm (requires labels zone=a)");
-        ObservedGroup inEmergency =
-                new GroupReport(observe()).preflightInput(Optional.of(TARGET), true);
-        assertThat(inEmergency.missingAtTarget())
-                .as("an emergency starts it all the same")
-                .isEmpty();
-        assertThat(inEmergency.remarks())
-                .first()
-                .isEqualTo("VM vm would wait for a node with labels zone=a");
-        target.noNode = Optional.empty();
         target.claimPhase = "Lost";
         WriteStatus there = statuses().getLast();
         assertThat(there.status().state()).isEqualTo("Failed");
@@ -221,7 +207,8 @@ class GroupReportTest extends GroupScene {
                 .contains("VirtualMachine vm differs and is not managed by Site Recovery")
                 .doesNotContain("lacks");
         definitions =
-                new Findings(Optional.of(TARGET), true, 1, List.of(), List.of("VM vm would wait"));
+                new Findings(Optional.of(TARGET), true, 1, List.of())
+                        .with(List.of("VM vm would wait"), RemainingQuota.UNLIMITED);
         assertThat(ready().status()).isEqualTo("True");
         assertThat(ready().message()).contains("VM vm would wait");
     }

@@ -27,6 +27,8 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
@@ -231,7 +233,8 @@ public abstract class GroupScene {
         List<LauncherPodFact> launchers = List.of();
         String notedStrategy = "";
         String notedPower = "";
-        Optional<String> noNode = Optional.empty();
+        Nodes nodes = Nodes.UNKNOWN;
+        final Map<String, String> groupAnnotations = new HashMap<>();
         String switchedBack = "";
         boolean startRequested;
         List<VirtualMachineFact.RevisionPin> pins = List.of();
@@ -297,23 +300,15 @@ public abstract class GroupScene {
         }
 
         Site site(ProtectionGroupSpec spec, boolean ours) {
+            Map<String, String> annotations = new HashMap<>(groupAnnotations);
+            if (ours) {
+                annotations.put(ApiGroups.COPY_OF, "pg");
+                annotations.put(ApiGroups.SEAL, cluster.name());
+                annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(spec));
+            }
             Optional<Copy> copy =
                     copied
-                            ? Optional.of(
-                                    new Copy(
-                                            meta(
-                                                    cluster.name(),
-                                                    ours
-                                                            ? Map.of(
-                                                                    ApiGroups.COPY_OF,
-                                                                    "pg",
-                                                                    ApiGroups.SEAL,
-                                                                    cluster.name(),
-                                                                    ApiGroups.COPIED_SPEC,
-                                                                    SpecReconciliation.note(spec))
-                                                            : Map.of()),
-                                            spec,
-                                            status))
+                            ? Optional.of(new Copy(meta(cluster.name(), annotations), spec, status))
                             : Optional.empty();
             return new Site(
                     cluster,
@@ -331,7 +326,8 @@ public abstract class GroupScene {
                     heldVms,
                     Set.of(),
                     Optional.empty(),
-                    specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))));
+                    specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))),
+                    nodes);
         }
 
         /** A member whose name no VM has. */
@@ -392,7 +388,16 @@ public abstract class GroupScene {
                     launchers,
                     exists ? List.of(disk()) : List.of(),
                     Optional.empty(),
-                    noNode,
+                    Optional.ofNullable(vmDefinition)
+                            .filter(_ -> exists)
+                            .map(
+                                    needs ->
+                                            Demand.of(
+                                                    GROUP.namespace(),
+                                                    "vm",
+                                                    needs,
+                                                    Map.of(),
+                                                    List.of())),
                     Set.of());
         }
 

@@ -19,6 +19,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
+import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.status.ReplicaRebuild;
@@ -197,7 +198,8 @@ class ReplicaRebuildTest extends GroupScene {
                         Set.of(),
                         Set.of(),
                         newNodes,
-                        Optional.empty());
+                        Optional.empty(),
+                        Nodes.UNKNOWN);
         return ReplicaRebuild.condition(
                 new GroupObservation(
                         observed.now(),

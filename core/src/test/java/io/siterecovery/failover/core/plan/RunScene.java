@@ -60,8 +60,7 @@ abstract class RunScene {
     final Map<RunEffect.Batch, List<String>> done = new LinkedHashMap<>();
     final List<RunEffect.StartHook> started = new ArrayList<>();
     boolean sitesRespond = true;
-    Optional<Room> room =
-            Optional.of(new Room(Map.of(), List.of(), List.of(), Map.of(), Optional.empty()));
+    Optional<Room> room = Optional.of(Room.EMPTY);
     boolean listed = true;
     boolean restored;
     boolean approversVerified = true;
@@ -215,6 +214,7 @@ abstract class RunScene {
                             job,
                             new HookState.Found(
                                     job, "run", ProbeState.RUNNING, false, true, Optional.empty()));
+            case RunEffect.CheckTarget check -> done.put(check, room.orElseThrow().problems());
             case RunEffect.Batch batch -> done.put(batch, List.of());
         }
     }

@@ -3,6 +3,7 @@ package io.siterecovery.failover.view.facts;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.cluster.PodSize;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +39,9 @@ final class Resizing {
         if (offered == null) {
             return true;
         }
-        Map<String, Long> wanted = amounts(needs);
+        PodSize pod = needs.launcher();
+        Map<String, Long> wanted =
+                pod == null ? amounts(needs) : Map.of("memory", pod.memory(), "cpu", pod.cpu());
         return SIZE.stream()
                 .allMatch(name -> wanted.getOrDefault(name, 0L) <= offered.getOrDefault(name, 0L));
     }

@@ -33,6 +33,13 @@ final class GuestObjects {
                 .put("name", guest.machine.name())
                 .put("uid", guest.vmiUid);
         pod.putObject("spec").put("nodeName", guest.node);
+        // What KubeVirt requests for a guest with 1 GiB and one CPU.
+        pod.withArray("/spec/containers")
+                .addObject()
+                .put("name", "compute")
+                .withObject("/resources/requests")
+                .put("memory", "1314Mi")
+                .put("cpu", "100m");
         pod.putObject("status").put("phase", "Pending");
         server.create(Author.KUBEVIRT, ResourceKind.POD, pod);
     }

@@ -39,6 +39,10 @@ public final class Objects {
                 .addObject()
                 .put("type", "Ready")
                 .put("status", "True");
+        object.withObject("/metadata/labels")
+                .put("kubernetes.io/hostname", name)
+                .put("kubevirt.io/schedulable", "true");
+        object.withObject("/status/allocatable").put("cpu", "512").put("memory", "4Ti");
         showBoot(object, 0);
         return object;
     }

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.NetworkObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -154,7 +155,8 @@ public record GroupObservation(
             Set<String> heldVms,
             Set<String> closedNodes,
             Optional<List<Host>> replacement,
-            Optional<InvalidEdit> invalidEdit) {
+            Optional<InvalidEdit> invalidEdit,
+            Nodes nodes) {
 
         public Site {
             members = byName(members);
@@ -189,7 +191,8 @@ public record GroupObservation(
                     Set.of(),
                     Set.of(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    Nodes.UNKNOWN);
         }
 
         /** Whether the observation is complete, so that an absent object is known not to exist. */
@@ -209,7 +212,8 @@ public record GroupObservation(
                     heldVms,
                     closedNodes,
                     replacement,
-                    invalidEdit);
+                    invalidEdit,
+                    nodes);
         }
 
         /** The group's object at this site, even if its spec is invalid. */

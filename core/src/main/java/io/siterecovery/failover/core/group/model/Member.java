@@ -10,6 +10,7 @@ import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * A VM of the group at one site.
  *
  * @param takenBy the other group to which this VM belongs
- * @param noNode what a node would need, if no node of the site can run the VM
+ * @param demand what the VM needs of the site's nodes; empty if it does not exist there
  * @param localDiscs PersistentVolumeClaims of the VM's CDs and memory dumps that only this site
  *     has; {@code disks} does not contain them
  */
@@ -38,7 +39,7 @@ public record Member(
         List<LauncherPodFact> launchers,
         List<Disk> disks,
         Optional<String> takenBy,
-        Optional<String> noNode,
+        Optional<Demand> demand,
         Set<String> localDiscs) {
 
     public Member(

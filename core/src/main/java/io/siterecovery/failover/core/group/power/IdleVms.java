@@ -83,6 +83,14 @@ public record IdleVms(GroupObservation seen) {
         return noted.equals(FINISHED) || (areOwned() && noted.equals(OFF));
     }
 
+    /** Whether a VM stays off after a failover to the target, which may already have it. */
+    public boolean isIntentionallyStoppedAfter(Site source, Site target, Member vm) {
+        boolean arrived =
+                seen.activeSite().filter(target.cluster()::equals).isPresent()
+                        && !seen.notRecoveredAt(target.cluster()).contains(vm.name());
+        return arrived ? isIntentionallyStopped(target, vm) : wouldStayOff(source, vm);
+    }
+
     /**
      * Whether a VM with the run strategy {@code Once} has finished. A failover leaves it halted,
      * because KubeVirt would start it again at each site where it is defined with {@code Once}.

@@ -11,6 +11,8 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.StopObstacles;
+import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
@@ -158,14 +160,23 @@ public final class GroupReport {
      * an unsynced Secret does not block the failover: the VMs start with what the target has.
      */
     public ObservedGroup preflightInput(Optional<ClusterId> target, boolean emergency) {
+        return preflightInput(
+                target,
+                emergency,
+                target.map(new GroupFit(observed)::check).orElse(StartCheck.CLEAR));
+    }
+
+    /**
+     * @param start refuses a planned failover. An emergency failover starts the VMs anyway, because
+     *     a node may become available
+     */
+    public ObservedGroup preflightInput(
+            Optional<ClusterId> target, boolean emergency, StartCheck start) {
         Map<ClusterId, Side> sides = new LinkedHashMap<>();
         observed.sites().forEach(site -> sides.put(site.cluster(), new Sides(observed).of(site)));
         List<MissingPrerequisite> missing = new ArrayList<>();
         target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
         if (!emergency) {
-            target.flatMap(observed::site)
-                    .map(StartResources::withoutNode)
-                    .ifPresent(missing::addAll);
             target.map(syncState().found()::preventing)
                     .ifPresent(
                             all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
@@ -186,8 +197,23 @@ public final class GroupReport {
                 target.filter(this::isBeingCopiedTo).isPresent(),
                 emergency ? Optional.empty() : readinessConditions().refusal(),
                 observed.frozenBy(),
-                emergency ? emergencyRemarks(target) : readinessConditions().remarks(),
-                target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING));
+                remarks(target, emergency, start),
+                target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING),
+                emergency ? List.of() : start.obstacles());
+    }
+
+    private List<String> remarks(Optional<ClusterId> target, boolean emergency, StartCheck start) {
+        List<String> remarks = new ArrayList<>();
+        for (ClusterId to : target.stream().toList()) {
+            Obstacle.describe(emergency ? start.obstacles() : List.of(), Obstacle::vm)
+                    .forEach(
+                            line ->
+                                    remarks.add(
+                                            "would wait to start on %s: %s".formatted(to, line)));
+            remarks.addAll(start.remarks(to.name()));
+        }
+        remarks.addAll(emergency ? emergencyRemarks(target) : readinessConditions().remarks());
+        return remarks;
     }
 
     private List<String> emergencyRemarks(Optional<ClusterId> target) {
@@ -227,6 +253,7 @@ public final class GroupReport {
     private List<String> readinessWarnings() {
         List<String> warnings = new ArrayList<>(replication.remarks());
         warnings.addAll(TwoPrimaries.remarks(observed));
+        new GroupFit(observed).invalidOverride().ifPresent(warnings::add);
         primarySite()
                 .filter(Site::known)
                 .map(site -> validation(site).warnings())

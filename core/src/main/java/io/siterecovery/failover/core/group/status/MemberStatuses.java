@@ -48,8 +48,17 @@ final class MemberStatuses {
         WaitingVms waiting = PowerPolicy.waiting(observed, site);
         Indexed<MemberStatus> stored = Indexed.by(MemberStatus::name, members(before).toList());
         ReplicaNodes replicas = new ReplicaNodes(observed.replication(), site.cluster());
+        LauncherSizes sizes = new LauncherSizes(observed);
         return site.members().stream()
-                .map(m -> member(site.cluster(), m, waiting, replicas, stored.with(m.name())))
+                .map(
+                        m ->
+                                member(
+                                        site.cluster(),
+                                        m,
+                                        waiting,
+                                        replicas,
+                                        sizes,
+                                        stored.with(m.name())))
                 .toList();
     }
 
@@ -58,6 +67,7 @@ final class MemberStatuses {
             Member member,
             WaitingVms waiting,
             ReplicaNodes replicas,
+            LauncherSizes sizes,
             List<MemberStatus> before) {
         List<VolumeStatus> old =
                 before.stream()
@@ -80,7 +90,8 @@ final class MemberStatuses {
                 left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state,
                 left.or(() -> waiting.reason(member)).orElse(reason(member, state, replicas)),
                 volumes.isEmpty() ? null : volumes,
-                diverged.of(member.name(), oldDivergence).orElse(null));
+                diverged.of(member.name(), oldDivergence).orElse(null),
+                sizes.toStore(member.name()).orElse(null));
     }
 
     private static Stream<MemberStatus> members(ProtectionGroupStatus status) {

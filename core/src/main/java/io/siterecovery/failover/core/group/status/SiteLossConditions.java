@@ -48,9 +48,6 @@ public final class SiteLossConditions {
      */
     List<String> remarks(Optional<ClusterId> target) {
         List<String> remarks = new ArrayList<>();
-        target.flatMap(observed::site)
-                .map(StartResources::waitingForNode)
-                .ifPresent(remarks::addAll);
         if (!target.equals(observed.activeSite())
                 && observed.activeSite()
                         .flatMap(observed::site)

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group.status;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.failover.MissingPrerequisite;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -175,6 +176,18 @@ public final class SiteLossOutlook {
                     Forecast.of(
                             Emergency.NOT_RECOVERABLE,
                             standby.cluster() + " is missing " + missing.what()));
+        }
+        for (Obstacle obstacle : new GroupFit(observed).check(standby.cluster()).obstacles()) {
+            if (!elsewhere.contains(obstacle.vm())) {
+                vms.add(
+                        List.of(obstacle.vm()),
+                        Forecast.of(
+                                obstacle.isTemporary()
+                                        ? Emergency.UNKNOWN
+                                        : Emergency.NOT_RECOVERABLE,
+                                "would wait to start on %s: %s"
+                                        .formatted(standby.cluster(), obstacle.detail())));
+            }
         }
         return vms;
     }

@@ -25,39 +25,6 @@ record StartResources(GroupObservation observed) {
                 .toList();
     }
 
-    /** VMs that no node of the site can run. */
-    static List<MissingPrerequisite> withoutNode(Site site) {
-        return site.members().stream()
-                .flatMap(
-                        m ->
-                                m.noNode().stream()
-                                        .map(
-                                                lacking ->
-                                                        new MissingPrerequisite(
-                                                                Optional.of(m.name()),
-                                                                "a node for VM %s (requires %s)"
-                                                                        .formatted(
-                                                                                m.name(), lacking),
-                                                                false,
-                                                                true)))
-                .toList();
-    }
-
-    /**
-     * An emergency failover starts these VMs anyway, because a suitable node may become available.
-     */
-    static List<String> waitingForNode(Site site) {
-        return site.members().stream()
-                .flatMap(
-                        m ->
-                                m.noNode().stream()
-                                        .map(
-                                                lacking ->
-                                                        "VM %s would wait for a node with %s"
-                                                                .formatted(m.name(), lacking)))
-                .toList();
-    }
-
     private MissingPrerequisite lacking(Member member, String what) {
         boolean nowhere =
                 observed.sites().stream()

@@ -1,0 +1,109 @@
+package io.siterecovery.failover.core.group.status;
+
+import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Demand.Ignored;
+import io.siterecovery.failover.core.fit.StartCheck;
+import io.siterecovery.failover.core.fit.Usage;
+import io.siterecovery.failover.core.group.membership.SyncDirection;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.power.IdleVms;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.model.ApiGroups;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Asks {@link StartCheck} about the VMs of one group. */
+public record GroupFit(GroupObservation observed) {
+
+    private static final Map<String, Ignored> OVERRIDES =
+            Map.of("capacity", Ignored.CAPACITY, "all", Ignored.ALL);
+
+    /** Checks with the quota that the last sync has read. Pods are read only for a request. */
+    public StartCheck check(ClusterId target) {
+        Findings found = observed.definitions();
+        boolean current =
+                found.site().filter(target::equals).isPresent()
+                        && SyncDirection.of(observed)
+                                .filter(way -> way.to().equals(target))
+                                .isPresent();
+        return check(
+                target,
+                current
+                        ? Usage.UNREAD.withQuotas(
+                                Map.of(observed.group().namespace(), found.quota()))
+                        : Usage.UNREAD);
+    }
+
+    public StartCheck check(ClusterId target, Usage usage) {
+        return observed.site(target)
+                .filter(Site::known)
+                .map(site -> StartCheck.of(site.nodes(), usage, List.of(starting(target))))
+                .orElse(StartCheck.CLEAR);
+    }
+
+    /** The VMs that a failover would start at a site. */
+    public List<Demand> starting(ClusterId target) {
+        Optional<Site> site = observed.site(target);
+        Optional<Site> source = observed.site(observed.otherThan(target));
+        if (site.isEmpty() || source.isEmpty()) {
+            return List.of();
+        }
+        IdleVms idle = new IdleVms(observed);
+        return demands(
+                target,
+                vm ->
+                        vm.launchers().stream().allMatch(pod -> pod.node() == null)
+                                && !idle.isIntentionallyStoppedAfter(source.get(), site.get(), vm));
+    }
+
+    /** All VMs that exist at a site. A test starts a copy of each. */
+    public List<Demand> all(ClusterId target) {
+        return demands(target, _ -> true);
+    }
+
+    private List<Demand> demands(ClusterId target, Predicate<Member> which) {
+        LauncherSizes sizes = new LauncherSizes(observed);
+        Ignored ignored =
+                overrides().stream()
+                        .map(value -> OVERRIDES.getOrDefault(value, Ignored.NOTHING))
+                        .max(Ignored::compareTo)
+                        .orElse(Ignored.NOTHING);
+        return observed.site(target).stream()
+                .flatMap(site -> site.members().stream())
+                .filter(vm -> vm.demand().isPresent() && which.test(vm))
+                .map(vm -> vm.demand().orElseThrow().with(sizes.of(vm), ignored))
+                .toList();
+    }
+
+    /** Says so if the override has a value that overrides nothing. */
+    Optional<String> invalidOverride() {
+        return OVERRIDES.keySet().containsAll(overrides())
+                ? Optional.empty()
+                : Optional.of(
+                        "the annotation %s has no effect; set it to capacity or all"
+                                .formatted(ApiGroups.IGNORE_OBSTACLES));
+    }
+
+    /** Any of the group's objects may have it, because a user may have access to only one site. */
+    private Set<String> overrides() {
+        return Stream.concat(
+                        observed.definition().map(Definition::meta).stream(),
+                        observed.sites().stream()
+                                .flatMap(site -> site.object().stream())
+                                .map(Copy::meta))
+                .map(meta -> meta.annotations().get(ApiGroups.IGNORE_OBSTACLES))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+}
