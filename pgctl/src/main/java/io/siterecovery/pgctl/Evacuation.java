@@ -51,9 +51,12 @@ final class Evacuation {
 
     /** Returns the exit code. */
     int run() {
-        SitePlanner planner = new SitePlanner(overview, route, options, this::dryRun);
+        SiteCatalog catalog = SiteCatalog.read(overview, options);
+        SitePlanner planner = new SitePlanner(overview, route, options, catalog, this::dryRun);
         SitePlan plan = new SitePlan(overview, route, plan(planner));
-        if (plan.groups().isEmpty()) {
+        PlanPreview plans = new PlanPreview(plan, catalog, options);
+        if (plan.groups().isEmpty() && planner.continuedRuns().isEmpty()) {
+            plans.printOpenRuns(terminal);
             String scope = clusters.namespace == null ? "" : " in namespace " + clusters.namespace;
             terminal.success(
                     "Nothing to do: no protected VMs"
@@ -63,7 +66,7 @@ final class Evacuation {
                                     : " need to fail back"));
             return Outcome.SUCCEEDED.code();
         }
-        plan.print(terminal);
+        plan.print(terminal, plans);
         if (options.dryRun) {
             return (plan.isComplete(options.force) ? Outcome.SUCCEEDED : Outcome.REFUSED).code();
         }
@@ -71,8 +74,11 @@ final class Evacuation {
         if (consent.isEmpty()) {
             return Outcome.REFUSED.code();
         }
-        SiteSummary summary =
-                new SiteSummary(plan, new PlanRun(planner, consent.get()).run(plan.groups()));
+        SiteProgress.Results results;
+        try (SiteDisplay display = new SiteDisplay(options, plan.groups().size())) {
+            results = new SiteProgress(planner, consent.get(), display).run(plan.groups());
+        }
+        SiteSummary summary = new SiteSummary(plan, results.groups(), results.answers());
         summary.print(terminal, clusters::scoped);
         return summary.exitCode();
     }

@@ -31,6 +31,10 @@ final class FailbackCommand implements Callable<Integer> {
         if (all == (group != null)) {
             throw new UsageError("specify either GROUP or --all");
         }
+        if (options.ignorePlans && !all) {
+            throw new UsageError(
+                    "--ignore-plans applies only to --all. A single group follows no plan");
+        }
         return group == null
                 ? new Evacuation(options, new Route.Failback()).run()
                 : new GroupFailover(options, group, "primary", false).run();

@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
             "3:The failover failed and was rolled back.",
             "4:The target owns the group, but some VMs are not running.",
             "5:Timed out waiting. The failover continues.",
+            "6:With --all: a plan is waiting for a decision.",
             "130:Interrupted with Ctrl-C. The failover continues."
         })
 final class FailoverCommand implements Callable<Integer> {
@@ -59,6 +60,10 @@ final class FailoverCommand implements Callable<Integer> {
     public Integer call() {
         if (all != (from != null) || all == (group != null)) {
             throw new UsageError("specify either GROUP, or --all with --from <cluster>");
+        }
+        if (options.ignorePlans && !all) {
+            throw new UsageError(
+                    "--ignore-plans applies only to --all. A single group follows no plan");
         }
         if (from != null) {
             return new Evacuation(options, new Route.From(from, target, emergency)).run();

@@ -15,12 +15,11 @@ final class FailoverOptions {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Skip the confirmation prompt unless data may be lost.")
+            description =
+                    "Skip the confirmation prompt unless data may be lost. With --all, also skip the approvals and pauses of plans.")
     boolean yes;
 
-    @Option(
-            names = "--accept-loss",
-            description = "Skip the confirmation prompt even if data may be lost.")
+    @Option(names = "--accept-loss", description = "Like --yes, even if data may be lost.")
     boolean acceptLoss;
 
     @Option(
@@ -53,7 +52,21 @@ final class FailoverOptions {
             description = "How long to wait. The failover continues after a timeout.")
     @Nullable Integer timeout;
 
-    @Mixin final Connection clusters = new Connection();
+    @Option(
+            names = "--ignore-plans",
+            description =
+                    "With --all: start all groups at once, without the stages, hooks and approvals of their plans.")
+    boolean ignorePlans;
+
+    @Mixin final Connection clusters;
+
+    FailoverOptions() {
+        this(new Connection());
+    }
+
+    FailoverOptions(Connection clusters) {
+        this.clusters = clusters;
+    }
 
     @Option(
             names = "--deployment",
@@ -61,5 +74,14 @@ final class FailoverOptions {
             description = "Include only groups in this deployment.")
     void deployment(String name) {
         clusters.deployment = name;
+    }
+
+    /** A command that skips the question may run in a script, where nobody could answer a plan. */
+    boolean isUnattended() {
+        return yes || acceptLoss;
+    }
+
+    String unattendedFlag() {
+        return yes ? "--yes" : "--accept-loss";
     }
 }

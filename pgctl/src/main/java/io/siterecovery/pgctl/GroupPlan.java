@@ -21,6 +21,9 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
         /** A failover that is already in progress is watched instead of being requested again. */
         record Running(OpenFailover failover) implements Basis {}
 
+        /** A run that is already open will recover the group. */
+        record InRun(StoredRun run) implements Basis {}
+
         record Unchecked(String why) implements Basis {}
     }
 
@@ -49,6 +52,13 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
                                                         : Kind.IN_PROGRESS))
                         .toList(),
                 new Basis.Running(failover));
+    }
+
+    static GroupPlan inRun(Group group, StoredRun run) {
+        return new GroupPlan(
+                group,
+                group.names().stream().map(vm -> new VmPlan(vm, Kind.IN_PROGRESS)).toList(),
+                new Basis.InRun(run));
     }
 
     static GroupPlan blocked(Group group, String why) {
@@ -115,6 +125,7 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
             case Basis.Checked(_, var dryRun) ->
                     Optional.ofNullable(dryRun.targetCluster()).or(() -> VmPlan.target(dryRun));
             case Basis.Running(var failover) -> failover.target();
+            case Basis.InRun(var run) -> Optional.ofNullable(run.status().targetCluster());
             case Basis.Unchecked _ -> Optional.empty();
         };
     }
@@ -125,7 +136,7 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
             case Basis.Checked(_, var dryRun) ->
                     Outcome.isCompleted(dryRun) ? "" : FailoverSummary.plain(dryRun);
             case Basis.Unchecked(var why) -> why;
-            case Basis.Running _ -> "";
+            case Basis.Running _, Basis.InRun _ -> "";
         };
     }
 

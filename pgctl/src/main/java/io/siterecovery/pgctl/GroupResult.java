@@ -45,6 +45,11 @@ record GroupResult(Group group, Outcome outcome, List<Vm> vms) {
                                 : asPlanned(vm));
     }
 
+    /** Something else has brought the group to the target. */
+    static GroupResult arrived(GroupPlan plan) {
+        return of(plan, Outcome.SUCCEEDED, vm -> vm.staysOff() ? State.OFF : State.RUNNING);
+    }
+
     static GroupResult ended(GroupPlan plan, FailoverStatus end) {
         Outcome outcome = Outcome.of(end);
         boolean granted = outcome == Outcome.SUCCEEDED || outcome == Outcome.INCOMPLETE;

@@ -12,9 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Prints the per-VM plan of a command with {@code --all}, and asks for a single confirmation. */
 record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
@@ -30,7 +30,11 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
      */
     record Consent(boolean confirmed, boolean anyLoss) {}
 
-    void print(Terminal terminal) {
+    void print(Terminal terminal, PlanPreview plans) {
+        if (groups.isEmpty()) {
+            plans.printOpenRuns(terminal);
+            return;
+        }
         terminal.warning(
                 switch (route) {
                     case Route.From from ->
@@ -41,7 +45,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                                     + target();
                     case Route.Failback _ -> "FAILBACK to " + target();
                 });
-        table().lines().forEach(terminal::println);
+        plans.table().orElseGet(this::table).lines().forEach(terminal::println);
         if (size(Kind.READY) > 0) {
             terminal.success(vms(Kind.READY) + " will be " + done() + off(Kind.READY));
         }
@@ -71,6 +75,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
             causes(terminal, Kind.BLOCKED);
         }
         groups.forEach(plan -> warn(terminal, plan.group().namespace(), plan.vms()));
+        plans.print(terminal);
     }
 
     /** Warnings are never truncated, because each concerns a VM that is about to start. */
@@ -86,13 +91,23 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
             table.row(
                     plan.group().id(),
                     overview.deployment(plan.group()).orElse("-"),
-                    Stream.of(Kind.values())
-                            .filter(plan::has)
-                            .map(kind -> plan.vms(kind).size() + " " + kind.label())
-                            .collect(Collectors.joining(", ")),
+                    kinds(List.of(plan)),
                     plan.dataLoss());
         }
         return table;
+    }
+
+    /** Such as "2 ready, 1 blocked". */
+    static String kinds(List<GroupPlan> groups) {
+        Map<Kind, Long> counts =
+                groups.stream()
+                        .flatMap(plan -> plan.vms().stream())
+                        .collect(
+                                Collectors.groupingBy(
+                                        VmPlan::kind, TreeMap::new, Collectors.counting()));
+        return counts.entrySet().stream()
+                .map(kind -> kind.getValue() + " " + kind.getKey().label())
+                .collect(Collectors.joining(", "));
     }
 
     /** Prints each cause once for the VMs of a group that share it. */

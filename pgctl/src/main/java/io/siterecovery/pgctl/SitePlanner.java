@@ -20,6 +20,7 @@ record SitePlanner(
         Overview overview,
         Route route,
         FailoverOptions options,
+        SiteCatalog catalog,
         BiFunction<Group, FailoverRequest, FailoverStatus> dryRun) {
 
     /** The groups to check, in priority order. */
@@ -44,8 +45,19 @@ record SitePlanner(
                 .toList();
     }
 
+    /** The open runs that go where the route goes. */
+    List<StoredRun> continuedRuns() {
+        return catalog.openRuns().stream()
+                .filter(run -> !options.ignorePlans && catalog.continues(run, route))
+                .toList();
+    }
+
     /** Empty if nothing is left to do for the group on this route. */
     Optional<GroupPlan> plan(Group group) {
+        Optional<StoredRun> run = catalog.runOf(group, route).filter(_ -> !options.ignorePlans);
+        if (run.isPresent()) {
+            return Optional.of(GroupPlan.inRun(group, run.get()));
+        }
         Optional<OpenFailover> running =
                 overview.openFailover(group).filter(failover -> follows(group, failover));
         if (running.isPresent()) {

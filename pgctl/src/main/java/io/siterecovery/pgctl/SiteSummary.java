@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** The per-VM summary and the exit code of a command with {@code --all}. */
-record SiteSummary(SitePlan plan, List<GroupResult> results) {
+/**
+ * The per-VM summary and the exit code of a command with {@code --all}.
+ *
+ * @param answers a command for each run that is waiting for a decision
+ */
+record SiteSummary(SitePlan plan, List<GroupResult> results, List<String> answers) {
 
     /**
      * @param scoped adds the options that select the same groups to a command
@@ -31,11 +35,16 @@ record SiteSummary(SitePlan plan, List<GroupResult> results) {
                                         : " (%d running, %d still powered off)"
                                                 .formatted(vms(State.RUNNING), vms(State.OFF)));
         if (arrived == all) {
-            terminal.success(headline);
+            if (all > 0) {
+                terminal.success(headline);
+            }
+            printAnswers(terminal);
             return;
         }
         if (exitCode() == 0) {
             terminal.success("Failover requested for " + count(vms(State.IN_PROGRESS), "VM"));
+        } else if (!answers.isEmpty()) {
+            terminal.warning(headline + " so far");
         } else {
             terminal.failure(headline);
             terminal.println(
@@ -46,10 +55,20 @@ record SiteSummary(SitePlan plan, List<GroupResult> results) {
                                     groups(result -> !result.isComplete() && result.arrived() > 0),
                                     groups(result -> result.arrived() == 0)));
         }
-        list(terminal, "In progress", State.IN_PROGRESS);
+        list(
+                terminal,
+                answers.isEmpty() ? "In progress" : "Waiting for a decision",
+                State.IN_PROGRESS);
         list(terminal, "Waiting for your confirmation", State.UNCONFIRMED);
         list(terminal, "Blocked", State.MISSING);
-        terminal.println("  " + next(scoped));
+        printAnswers(terminal);
+        if (answers.isEmpty() || vms(State.UNCONFIRMED) > 0) {
+            terminal.println("  " + next(scoped));
+        }
+    }
+
+    private void printAnswers(Terminal terminal) {
+        answers.forEach(command -> terminal.println("  To continue, run:  " + command));
     }
 
     private String next(UnaryOperator<String> scoped) {
@@ -94,6 +113,9 @@ record SiteSummary(SitePlan plan, List<GroupResult> results) {
 
     /** The worst group's exit code, except that REFUSED is returned only if nothing was changed. */
     int exitCode() {
+        if (!answers.isEmpty()) {
+            return Outcome.WAITING.code();
+        }
         int worst = results.stream().mapToInt(result -> result.outcome().code()).max().orElse(0);
         boolean incomplete = vms(State.MISSING) + vms(State.UNCONFIRMED) > 0;
         boolean changed = groups(result -> result.outcome() == Outcome.SUCCEEDED) > 0;

@@ -17,6 +17,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
@@ -27,7 +28,9 @@ import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
 import io.siterecovery.pgctl.output.Terminal;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +53,8 @@ class SitePlanTest {
                     new PrintStream(bytes, true, UTF_8), new PrintStream(bytes, true, UTF_8));
     private final FailoverOptions options = new FailoverOptions();
     private final Map<String, Status> dryRuns = new HashMap<>();
+    private final List<JsonNode> recoveryPlans = new ArrayList<>();
+    private final List<StoredRun> runs = new ArrayList<>();
     private final List<String> asked = new ArrayList<>();
 
     /** The status of a Failover from cluster1 to cluster2. */
@@ -111,7 +116,7 @@ class SitePlanTest {
 
     @Test
     void shows_in_vms_what_is_recovered_what_needs_confirmation_and_what_is_blocked() {
-        mixed().print(terminal);
+        print(mixed());
         assertThat(printed().replaceAll(" +", " "))
                 .contains("EMERGENCY FAILOVER from cluster1 to cluster2")
                 .contains("staging/shop prod 1 ready, 1 awaiting confirmation unknown")
@@ -262,8 +267,8 @@ class SitePlanTest {
                                                 .read()),
                                 GroupResult.untouched(groups.get(1)),
                                 GroupResult.ended(
-                                        groups.get(2),
-                                        Status.passed().is("vm", "Stopped").read())));
+                                        groups.get(2), Status.passed().is("vm", "Stopped").read())),
+                        List.of());
         summary.print(terminal, command -> command);
         assertThat(printed())
                 .isEqualTo(
@@ -283,17 +288,159 @@ class SitePlanTest {
         GroupResult refused = GroupResult.untouched(plan.groups().get(1));
         GroupPlan web = plan.groups().get(2);
         GroupResult moved = GroupResult.ended(web, Status.passed().is("vm", "Running").read());
-        assertThat(new SiteSummary(plan, List.of(refused)).exitCode()).isEqualTo(1);
-        assertThat(new SiteSummary(plan, List.of(moved)).exitCode()).isZero();
-        assertThat(new SiteSummary(plan, List.of(refused, moved)).exitCode()).isEqualTo(4);
+        assertThat(summary(plan, List.of(refused)).exitCode()).isEqualTo(1);
+        assertThat(summary(plan, List.of(moved)).exitCode()).isZero();
+        assertThat(summary(plan, List.of(refused, moved)).exitCode()).isEqualTo(4);
         assertThat(
-                        new SiteSummary(
+                        summary(
                                         plan,
                                         List.of(
                                                 moved,
                                                 GroupResult.unfinished(web, Outcome.TIMED_OUT)))
                                 .exitCode())
                 .isEqualTo(5);
+    }
+
+    @Test
+    void the_preview_groups_vms_by_plan_and_names_the_approvals_of_this_recovery() {
+        print(planned());
+        assertThat(printed().replaceAll(" +", " "))
+                .contains(
+                        "store data, front 2 ready, 1 awaiting confirmation unknown 2 min, and 1 approval")
+                .contains("- 1 other group 1 blocked")
+                .contains("Plan store starts staging/shop, then staging/web")
+                .contains("Plan store will wait for the approval dba by ann or bo")
+                .doesNotContain("cto", "against");
+    }
+
+    @Test
+    void a_script_is_told_which_approvals_and_which_start_order_it_skips() {
+        options.yes = true;
+        print(planned());
+        assertThat(printed())
+                .contains("Plan store skips the approval dba by ann or bo, because of --yes")
+                .contains(
+                        "Without your confirmation, staging/shop starts app without db, against its boot order")
+                .contains(
+                        "Without your confirmation, staging/web starts without staging/shop, against the order of plan store");
+    }
+
+    @Test
+    void without_the_quorum_cluster_the_user_is_told_that_plans_are_not_followed() {
+        dryRuns.put("web", Status.passed().vm("vm", READY));
+        print(
+                plan(
+                        RECOVERY,
+                        overview(
+                                unreachable(PRIMARY),
+                                answers(DR, group("web", "cluster1").vm("Stopped")))));
+        assertThat(printed()).contains("1 VM will be recovered", "Recovery plans are not followed");
+    }
+
+    @Test
+    void a_repeat_continues_an_open_run_unless_it_needs_the_lost_site() {
+        openRun("emergency", "\"committedAt\":\"2027-01-09T02:00:00Z\",");
+        assertThat(mixed().groups().getLast().vms().getFirst().kind()).isEqualTo(Kind.IN_PROGRESS);
+        openRun("planned", "");
+        assertThat(mixed().groups().getLast().vms().getFirst().kind()).isEqualTo(Kind.READY);
+    }
+
+    @Test
+    void a_failback_names_a_run_that_is_still_open() {
+        openRun("emergency", "\"committedAt\":\"2027-01-09T02:00:00Z\",");
+        dryRuns.put("web", Status.passed().vm("vm", READY));
+        print(
+                plan(
+                        new Route.Failback(),
+                        overview(
+                                answers(PRIMARY),
+                                answers(DR, group("web", "cluster2").vm("Running")),
+                                quorum("Healthy", "Healthy"))));
+        assertThat(printed())
+                .contains(
+                        "Run store-1 to cluster2 is still open: dba is waiting",
+                        "pgctl plan cancel store-1");
+    }
+
+    @Test
+    void a_waiting_plan_gives_exit_code_6_and_its_answer_as_the_next_step() {
+        SitePlan plan = mixed();
+        SiteSummary summary =
+                new SiteSummary(
+                        plan,
+                        List.of(GroupResult.unfinished(plan.groups().getLast(), Outcome.WAITING)),
+                        List.of("pgctl plan approve store-1"));
+        summary.print(terminal, command -> command);
+        assertThat(printed())
+                .endsWith(
+                        "Waiting for a decision: 1 VM: staging/vm\n  To continue, run:  pgctl plan approve store-1\n");
+        assertThat(summary.exitCode()).isEqualTo(6);
+    }
+
+    private SitePlan planned() {
+        recoveryPlans.add(
+                json(
+                        """
+        {"metadata":{"namespace":"dr-prod","name":"store"},"status":{"estimateSeconds":120,"siteRecovery":{
+         "stages":[{"name":"data","groups":["staging/shop"]},{"name":"front","groups":["staging/web"]}],
+         "approvals":[{"step":"dba","type":"emergency","targetCluster":"cluster2","users":["ann","bo"]},
+                      {"step":"cto","type":"planned","targetCluster":"cluster2","users":["cy"]}]}}}
+        """));
+        mixed();
+        dryRuns.put("web", Status.passed().vm("vm", READY));
+        SitePlan plan =
+                plan(
+                        RECOVERY,
+                        lost(
+                                group("shop", "cluster1"),
+                                group("torn", "cluster1"),
+                                group("web", "cluster1")));
+        ((ObjectNode) plan.groups().getFirst().group().resource())
+                .set(
+                        "spec",
+                        json(
+                                """
+        {"virtualMachines":[{"name":"db"},{"name":"app","dependsOn":["db"]}]}
+        """));
+        return plan;
+    }
+
+    private void openRun(String type, String commit) {
+        runs.clear();
+        runs.add(
+                new StoredRun(
+                        PRIMARY.api(),
+                        json(
+                                """
+        {"metadata":{"namespace":"dr-prod","name":"store-1"},
+         "spec":{"plan":"store","type":"%s","targetCluster":"dr"},
+         "status":{%s"sourceCluster":"cluster1","targetCluster":"cluster2","message":"dba is waiting",
+                   "steps":[{"name":"staging/web","state":"Pending","attempt":0}]}}
+        """
+                                        .formatted(type, commit))));
+    }
+
+    private static JsonNode json(String text) {
+        try {
+            return ResourceJson.mapper().readTree(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private SiteCatalog catalog(Overview overview) {
+        SiteCatalog catalog = new SiteCatalog(overview);
+        recoveryPlans.forEach(catalog::add);
+        runs.forEach(catalog::add);
+        return catalog;
+    }
+
+    private void print(SitePlan plan) {
+        plan.print(terminal, new PlanPreview(plan, catalog(plan.overview()), options));
+    }
+
+    private static SiteSummary summary(SitePlan plan, List<GroupResult> results) {
+        return new SiteSummary(plan, results, List.of());
     }
 
     private SitePlan mixed() {
@@ -322,6 +469,7 @@ class SitePlanTest {
                         overview,
                         route,
                         options,
+                        catalog(overview),
                         (group, _) -> Objects.requireNonNull(dryRuns.get(group.name())).read());
         return new SitePlan(
                 overview,

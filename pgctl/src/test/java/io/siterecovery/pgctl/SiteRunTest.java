@@ -45,12 +45,11 @@ class SiteRunTest {
             fake.beforeWrite = requested::add;
             Connection clusters = fake.connection();
             Overview overview = new Overview(ClusterSurvey.of(clusters, null));
+            FailoverOptions options = new FailoverOptions(clusters);
             FailoverRequest request = new FailoverRequest("dr", true, false, false, false, null);
             assertThat(
-                            SiteRun.start(
-                                    clusters,
-                                    overview,
-                                    Map.of(overview.groups().getFirst(), request)))
+                            new SiteRun(options, SiteCatalog.read(overview, options))
+                                    .start(Map.of(overview.groups().getFirst(), request)))
                     .isEmpty();
             assertThat(fake.printed()).isEmpty();
             return requested.stream().filter(path -> path.endsWith("/recoveryruns")).toList();

@@ -1,0 +1,286 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.RecoveryRunStatus.Phase;
+import io.siterecovery.model.RecoveryRunStatus.Step;
+import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.plan.RunAdvice;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Shows one run of a command with {@code --all}: a site recovery, or an open run that the command
+ * continues. It only watches, and stops when the run ends or nothing is left but a decision.
+ */
+final class SiteRunWatch {
+
+    /** How long {@code --no-wait} waits until the run has created its first Failovers. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    private final SiteDisplay display;
+    private final Connection clusters;
+    private final Terminal terminal;
+    private final Map<String, GroupPlan> groups = new LinkedHashMap<>();
+    private final Map<String, GroupResult> results = new HashMap<>();
+    private final Set<List<Object>> shown = new HashSet<>();
+
+    /** The latest message of each plan's step. Its run is read again when that changes. */
+    private final Map<String, String> planMessages = new HashMap<>();
+
+    /** The first command that answers each waiting run. */
+    private final Map<String, String> answers = new LinkedHashMap<>();
+
+    private StoredRun run;
+
+    SiteRunWatch(SiteDisplay display, StoredRun run, List<GroupPlan> groups) {
+        this.display = display;
+        this.clusters = display.options.clusters;
+        this.terminal = clusters.terminal();
+        this.run = run;
+        groups.forEach(plan -> this.groups.put(plan.group().id(), plan));
+    }
+
+    SiteProgress.Results follow() {
+        boolean waits = !display.options.noWait;
+        if (waits) {
+            promptForCommands();
+        }
+        Outcome unfinished = waits ? Outcome.TIMED_OUT : Outcome.SUCCEEDED;
+        try {
+            boolean stopped =
+                    run.until(
+                                    now -> show(now) || (!waits && hasStarted(now)),
+                                    display.line::update,
+                                    waits ? display.timeLeft().orElse(null) : START_TIMEOUT)
+                            .isPresent();
+            if (stopped && waits && !run.hasEnded()) {
+                unfinished = Outcome.WAITING;
+            } else if (!stopped && waits) {
+                terminal.failure(
+                        "Run %s did not finish within --timeout, and continues"
+                                .formatted(run.name()));
+            }
+        } catch (Failure e) {
+            terminal.failure("Stopped watching run %s: %s".formatted(run.name(), e.sentence()));
+            unfinished = Outcome.TIMED_OUT;
+        }
+        List<GroupResult> all = new ArrayList<>();
+        for (GroupPlan plan : groups.values()) {
+            GroupResult result = results.get(plan.group().id());
+            all.add(
+                    result != null
+                            ? result
+                            : run.hasEnded()
+                                    ? GroupResult.untouched(plan)
+                                    : GroupResult.unfinished(plan, unfinished));
+        }
+        return new SiteProgress.Results(
+                all, unfinished == Outcome.WAITING ? List.copyOf(answers.values()) : List.of());
+    }
+
+    private static boolean hasStarted(StoredRun run) {
+        return run.status().committedAt() != null
+                && run.steps().stream()
+                        .noneMatch(
+                                step ->
+                                        step.state() == StepState.RUNNING
+                                                && step.childUid() == null);
+    }
+
+    /** Returns whether there is nothing more to watch. */
+    private boolean show(StoredRun now) {
+        run = now;
+        RecoveryRunStatus status = now.status();
+        for (Step step : now.steps()) {
+            GroupPlan plan = groups.get(step.name());
+            if (plan != null && status.phase() != Phase.CHECKING) {
+                showGroup(plan, step);
+            }
+        }
+        if (now.spec().groups() == null || now.spec().plan() != null) {
+            showPlan(now);
+        } else {
+            showSiteRecovery(now);
+        }
+        return now.hasEnded() || isWaiting(now);
+    }
+
+    /** A run that was just made unattended still shows what it was waiting for. */
+    private static boolean isWaiting(StoredRun run) {
+        RecoveryRunStatus status = run.status();
+        return status.phase() == Phase.WAITING
+                && Objects.equals(
+                        status.observedGeneration(),
+                        run.resource().at("/metadata/generation").asLong());
+    }
+
+    private void showSiteRecovery(StoredRun site) {
+        for (Step step : site.steps()) {
+            String message = String.valueOf(step.message());
+            if (step.isGroup()
+                    || step.child() == null
+                    || message.equals(planMessages.get(step.name()))) {
+                continue;
+            }
+            Optional<StoredRun> child =
+                    Optional.ofNullable(step.childUid())
+                            .filter(_ -> step.state() != StepState.SKIPPED)
+                            .flatMap(
+                                    _ ->
+                                            read(
+                                                    ResourceKind.RECOVERY_RUN,
+                                                    String.valueOf(step.child())))
+                            .map(found -> new StoredRun(site.api(), found));
+            planMessages.put(step.name(), message);
+            if (child.isPresent()) {
+                showPlan(child.get());
+            } else if (step.seconds() != null) {
+                terminal.warning(step.name() + ": " + RunAdvice.forPgctl(message));
+            }
+        }
+        if (Boolean.TRUE.equals(site.status().needsConfirmation())) {
+            ask("Run " + site.name(), site);
+        } else if (site.hasEnded() && site.status().committedAt() == null) {
+            terminal.failure("Run %s: %s".formatted(site.name(), site.status().message()));
+        }
+    }
+
+    private void showPlan(StoredRun plan) {
+        RecoveryRunStatus status = plan.status();
+        String title =
+                plan.spec().plan() == null ? "Run " + plan.name() : "Plan " + plan.spec().plan();
+        for (Step step : plan.steps()) {
+            if (!step.isGroup()
+                    && step.seconds() != null
+                    && isNew(plan.name(), step.name(), step.attempt(), step.state())) {
+                String text = "%s, step %s: %s".formatted(title, step.name(), step.message());
+                if (step.state() == StepState.SUCCEEDED) {
+                    terminal.success(text);
+                } else {
+                    terminal.warning(text);
+                }
+            }
+        }
+        answers.remove(plan.name());
+        if (isWaiting(plan)) {
+            ask(title, plan);
+        } else if (plan.hasEnded()
+                && (status.result() != RecoveryRunStatus.Result.REFUSED || plan == run)
+                && isNew(plan.name())) {
+            String text = title + ": " + RunAdvice.forPgctl(String.valueOf(status.message()));
+            if (status.phase() == Phase.FAILED) {
+                terminal.failure(text);
+            } else {
+                terminal.success(text);
+            }
+            RunAdvice.rto(status).ifPresent(rto -> terminal.println("  " + rto));
+        }
+    }
+
+    private void ask(String title, StoredRun waiting) {
+        List<String> commands =
+                RunAdvice.answers(
+                        waiting.status(),
+                        (verb, options) -> waiting.command(clusters, verb, options));
+        String message = RunAdvice.forPgctl(String.valueOf(waiting.status().message()));
+        commands.stream().findFirst().ifPresent(first -> answers.put(waiting.name(), first));
+        if (isNew(waiting.name(), String.valueOf(waiting.status().message()))) {
+            terminal.warning(title + ": " + message);
+            commands.forEach(command -> terminal.println("  " + command));
+        }
+    }
+
+    private void showGroup(GroupPlan plan, Step step) {
+        boolean hasEnded =
+                switch (step.state()) {
+                    case PENDING, RUNNING, HELD, WAITING, ROLLING_BACK -> false;
+                    case SUCCEEDED, FAILED, UNKNOWN, ROLLED_BACK, SKIPPED -> true;
+                };
+        if (!hasEnded) {
+            results.remove(step.name());
+        } else if (isNew(step.name(), step.attempt(), step.state())) {
+            results.put(step.name(), result(plan, step));
+            display.groupEnded(plan.group());
+        }
+    }
+
+    private GroupResult result(GroupPlan plan, Step step) {
+        Optional<FailoverStatus> end =
+                Optional.ofNullable(step.child())
+                        .filter(_ -> step.attempt() > 0)
+                        .flatMap(child -> read(ResourceKind.FAILOVER, child))
+                        .flatMap(failover -> ResourceJson.status(failover, FailoverStatus.class))
+                        .filter(status -> status.state() != null)
+                        .filter(status -> !Outcome.reason(status).equals("AlreadyThere"));
+        if (end.isPresent()) {
+            return display.ended(plan, end.get());
+        }
+        String text = step.name() + ": " + RunAdvice.forPgctl(String.valueOf(step.message()));
+        if (step.state() == StepState.SUCCEEDED && (step.attempt() > 0 || step.child() == null)) {
+            terminal.success(text);
+            return GroupResult.arrived(plan);
+        }
+        terminal.failure(text);
+        return GroupResult.untouched(plan);
+    }
+
+    /** The run's own record stands in for an object that cannot be read. */
+    private Optional<JsonNode> read(ResourceKind kind, String name) {
+        try {
+            return run.api().find(ApiServer.path(kind, run.namespace(), name));
+        } catch (Failure e) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean isNew(Object... what) {
+        return shown.add(List.of(what));
+    }
+
+    /** With {@code drbdActions: Manual}, only the Failovers say which commands they wait for. */
+    private void promptForCommands() {
+        ChangeFeed feed =
+                new ChangeFeed(terminal, run.api(), ResourceKind.FAILOVER, run.namespace(), null)
+                        .withExisting();
+        Consumer<JsonNode> prompt =
+                failover -> {
+                    String group =
+                            failover.at("/spec/protectionGroupNamespace").asText()
+                                    + "/"
+                                    + failover.at("/spec/protectionGroup").asText();
+                    if (groups.containsKey(group) && !failover.path("status").has("state")) {
+                        ResourceJson.status(failover, FailoverStatus.class)
+                                .ifPresent(display.prompt::accept);
+                    }
+                };
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        () -> {
+                            try {
+                                feed.forEach(prompt);
+                            } catch (Failure e) {
+                                terminal.warning(
+                                        "Manual DRBD commands cannot be shown here: "
+                                                + e.sentence());
+                            }
+                        });
+    }
+}
