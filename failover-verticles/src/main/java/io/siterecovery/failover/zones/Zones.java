@@ -23,6 +23,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.plans.AutomaticRuns;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -58,6 +59,9 @@ public final class Zones implements Capability {
     private static final Logger LOG = LoggerFactory.getLogger(Zones.class);
     private static final Duration MIN_DELAY = Duration.ofMinutes(1);
 
+    /** Interval of the checks while a group is due, and has not failed over. */
+    private static final Duration RECHECK = Duration.ofSeconds(5);
+
     private final TenantRuntime runtime;
     private final Tenant tenant;
     private final TenantView view;
@@ -69,6 +73,7 @@ public final class Zones implements Capability {
     private final ReconcileLoop sites;
     private final LimitUsage usage;
     private final ReconcileQueue<GroupId> responses;
+    private final AutomaticRuns plans;
     private final Map<ClusterId, Instant> unknownSince = new HashMap<>();
     private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
     private boolean dirty;
@@ -93,6 +98,9 @@ public final class Zones implements Capability {
                         this::enqueueSites,
                         services.everythingChanged());
         this.responses = runtime.queue(views::urgency, this::respond);
+        this.plans =
+                new AutomaticRuns(
+                        services, () -> delay(tenant.zone()), this::evaluate, this::startFailover);
     }
 
     @Override
@@ -118,6 +126,7 @@ public final class Zones implements Capability {
         sites.close();
         usage.close();
         responses.close();
+        plans.close();
     }
 
     /** Checks both sites every few seconds. Writes only if a site's status has changed. */
@@ -253,6 +262,17 @@ public final class Zones implements Capability {
     }
 
     private Optional<Instant> respond(GroupId group) {
+        return switch (evaluate(group)) {
+            case Result.Nothing() -> Optional.empty();
+            case Result.Requeue(Instant at) -> Optional.of(at);
+            case Result.StartFailover order ->
+                    plans.takes(group)
+                            ? Optional.of(runtime.now().plus(RECHECK))
+                            : startFailover(group, order);
+        };
+    }
+
+    private Result evaluate(GroupId group) {
         Instant now = runtime.now();
         GroupObservation observed = views.observe(group, runtime.instanceId(), now);
         Optional<ObservedOwnership> current = observed.ownership();
@@ -260,27 +280,21 @@ public final class Zones implements Capability {
                 || !(current.get().ownership().owner() instanceof Owner.At(ClusterId source))
                 || observed.frozenBy().isPresent()
                 || !runtime.mayActFor(group, current)) {
-            return Optional.empty();
+            return new Result.Nothing();
         }
         ClusterId other =
                 views.sites().stream().filter(s -> !s.equals(source)).findFirst().orElseThrow();
         Map<ClusterId, Optional<Diagnosis>> diagnoses = views.diagnoses(now);
-        Result answer =
-                decisions.respond(
-                        new AutomaticResponse.Observed(
-                                group,
-                                current.get().ownership(),
-                                other,
-                                diagnoses.getOrDefault(source, Optional.empty()),
-                                diagnoses.getOrDefault(other, Optional.empty()),
-                                observed.replication(),
-                                delay(tenant.zone()),
-                                now));
-        return switch (answer) {
-            case Result.Nothing() -> Optional.empty();
-            case Result.Requeue(Instant at) -> Optional.of(at);
-            case Result.StartFailover order -> startFailover(group, order);
-        };
+        return decisions.respond(
+                new AutomaticResponse.Observed(
+                        group,
+                        current.get().ownership(),
+                        other,
+                        diagnoses.getOrDefault(source, Optional.empty()),
+                        diagnoses.getOrDefault(other, Optional.empty()),
+                        observed.replication(),
+                        delay(tenant.zone()),
+                        now));
     }
 
     private Optional<Instant> startFailover(GroupId group, Result.StartFailover order) {
@@ -296,7 +310,7 @@ public final class Zones implements Capability {
             if (refused) {
                 await(effects.deleteFailover(order.name(), earlier.get().meta().uid()));
             }
-            return Optional.of(runtime.now().plusSeconds(5));
+            return Optional.of(runtime.now().plus(RECHECK));
         }
         LOG.atWarn()
                 .addKeyValue("tenant", runtime.tenant())

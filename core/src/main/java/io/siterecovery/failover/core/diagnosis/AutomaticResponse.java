@@ -73,7 +73,7 @@ public final class AutomaticResponse {
             return new Result.Requeue(
                     due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
         }
-        boolean late = due.plus(TO_SETTLE).isBefore(observed.now());
+        boolean late = settledAt(lost.since(), observed.delay()).isBefore(observed.now());
         if (!isVerified(observed, holder, observed.replication())
                 && !(late && anyIsVerified(observed, holder))) {
             return new Result.Requeue(observed.now().plusSeconds(5));
@@ -82,6 +82,11 @@ public final class AutomaticResponse {
                 name(observed.group(), observed.ownership().epoch()),
                 observed.other(),
                 lost.described());
+    }
+
+    /** When what is verified stops waiting for what is not. */
+    public static Instant settledAt(Instant lostSince, Duration delay) {
+        return lostSince.plus(delay).plus(TO_SETTLE);
     }
 
     /**
