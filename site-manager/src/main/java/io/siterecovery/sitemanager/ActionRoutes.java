@@ -33,18 +33,22 @@ final class ActionRoutes {
     }
 
     /**
-     * Answers with the Failovers that the run has created, by group. The console requests the
-     * others one by one, so that a missing CRD or permission never blocks a recovery.
+     * Creates a site recovery. Answers with its name, and with the name that the Failover of each
+     * group without a plan will have. If this fails, the console requests the groups one by one.
      */
     void run(RoutingContext context) {
         access.require(context, Permission.FAIL_OVER);
         Session session = SiteManager.session(context);
         JsonObject run =
                 FailoverRequests.run(SiteManager.body(context), session.name(), times.next());
-        String runs = path(context, ResourceKind.RECOVERY_RUN);
-        JsonObject failovers =
-                new SiteRun(context.vertx(), calls, session.token(), runs).start(run);
-        SiteManager.json(context, 200, new JsonObject().put("failovers", failovers));
+        JsonObject created =
+                calls.cluster(
+                                session.token(),
+                                HttpMethod.POST,
+                                path(context, ResourceKind.RECOVERY_RUN),
+                                run)
+                        .orRefuse();
+        SiteManager.json(context, 200, FailoverRequests.created(created));
     }
 
     void test(RoutingContext context) {

@@ -5,6 +5,7 @@ import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.RunNames;
 import io.siterecovery.model.TestFailoverSpec;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -43,7 +44,8 @@ final class FailoverRequests {
                     "reason");
     private static final List<String> RUN_FIELDS =
             List.of("groups", "target", "emergency", "reason");
-    private static final List<String> RUN_GROUP_FIELDS = List.of("group", "namespace", "force");
+    private static final List<String> RUN_GROUP_FIELDS =
+            List.of("group", "namespace", "force", "plan");
     private static final List<String> TEST_FIELDS = List.of("group", "namespace", "keep");
 
     /**
@@ -75,7 +77,7 @@ final class FailoverRequests {
                 spec);
     }
 
-    /** The RecoveryRun that fails over the listed groups independently of each other. */
+    /** The RecoveryRun that recovers the listed groups, each with its plan if it has one. */
     static JsonObject run(JsonObject body, Optional<String> user, Instant now) {
         requireKnown(body, RUN_FIELDS);
         if (!(body.getValue("groups") instanceof JsonArray listed) || listed.isEmpty()) {
@@ -87,20 +89,36 @@ final class FailoverRequests {
                 throw new IllegalArgumentException("each of groups must be an object");
             }
             requireKnown(group, RUN_GROUP_FIELDS);
-            groups.add(
+            JsonObject entry =
                     JsonObject.of(
                             "namespace",
                             text(group, "namespace"),
                             "name",
                             group(group),
                             "force",
-                            flag(group, "force")));
+                            flag(group, "force"));
+            Optional.ofNullable(text(group, "plan")).ifPresent(plan -> entry.put("plan", plan));
+            groups.add(entry);
         }
         String type = flag(body, "emergency") ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED;
         JsonObject spec =
                 JsonObject.of("groups", groups, "targetCluster", target(body), "type", type);
         Optional.ofNullable(text(body, "reason")).ifPresent(reason -> spec.put("reason", reason));
         return newRequest(ResourceKind.RECOVERY_RUN, name("site", type, now), user, spec);
+    }
+
+    /** The answer for a stored site recovery. */
+    static JsonObject created(JsonObject run) {
+        JsonObject metadata = run.getJsonObject("metadata");
+        JsonObject failovers = new JsonObject();
+        for (Object item : run.getJsonObject("spec").getJsonArray("groups")) {
+            if (item instanceof JsonObject group && !group.containsKey("plan")) {
+                String id = group.getString("namespace") + "/" + group.getString("name");
+                failovers.put(
+                        id, RunNames.child(metadata.getString("uid"), id.replace('/', '.'), 1));
+            }
+        }
+        return JsonObject.of("name", metadata.getString("name"), "failovers", failovers);
     }
 
     /** The TestFailover of a group; its copies are removed after the check, or kept for a day. */

@@ -9,11 +9,14 @@ import { count } from '../../lib/format';
 import { countOf } from '../../model/forecast';
 import type { Group } from '../../model/group';
 import { isDown, otherSite } from '../../model/site';
+import { BootGaps, PlanPreview, usePlans } from './PlanPreview';
 import { Checking, PowerOffField, Preview } from './Preview';
 import { startAll, useFailoverRequest, useForecasts } from './requests';
 
 /** Previews a failover with dry runs, and starts it. If data may be lost, it requires a name and a reason. */
-export default function FailoverDialog({ groups, target, verb }: { groups: Group[]; target: string; verb: string }) {
+export default function FailoverDialog({ groups, target, verb, isWholeSite }: { groups: Group[]; target: string; verb: string;
+/** The groups are all that the other site has, so they follow their plans. */
+isWholeSite?: boolean }) {
   const { state, paths } = useDeployment();
   const navigate = useNavigate();
   const { close } = useDialog();
@@ -23,17 +26,16 @@ export default function FailoverDialog({ groups, target, verb }: { groups: Group
   const [reason, setReason] = useState('');
   const options = { target, emergency, partial: allowsPartial && !emergency };
   const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
-  const { vms, start, ...equivalent } = useFailoverRequest({
+  const plans = usePlans(forecasts ?? [], options);
+const { vms, start, ...equivalent } = useFailoverRequest({
     ...options,
     forecasts: forecasts ?? [],
-    isConfirmed,
-    reason,
-  });
+    isConfirmed, reason, ...(isWholeSite && { allFrom: source.name, plans }) });
 
   const single = groups.length === 1 ? groups[0] : undefined;
   const unconfirmed = countOf(forecasts ?? [], 'NeedsConfirmation');
   const isRisky = emergency || options.partial || !!forecasts?.some((one) => !one.lossless && !one.refusal);
-  const offersPartial = !emergency && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
+  const offersPartial = !emergency && !isWholeSite && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
   return (
     <ActionDialog
       title={`${verb} ${single?.name ?? count(groups.length, 'group')} to ${target}`}
@@ -78,7 +80,9 @@ export default function FailoverDialog({ groups, target, verb }: { groups: Group
       ) : (
         <Checking />
       )}
-      {offersPartial && (
+      {forecasts && isWholeSite && <PlanPreview plans={plans} isConfirmed={isConfirmed} />}
+<BootGaps forecasts={forecasts ?? []} isConfirmed={isConfirmed} />
+{offersPartial && (
         <CheckField
           label="Skip VMs that cannot fail over"
           help="They stay stopped at both sites until another failover recovers them."

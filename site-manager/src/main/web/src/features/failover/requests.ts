@@ -9,6 +9,7 @@ import { command } from '../../lib/shell';
 import { isOpen } from '../../model/failover';
 import { blockedForecast, countOf, type Forecast, forecastOf, wouldStart } from '../../model/forecast';
 import type { Group } from '../../model/group';
+import { type FollowedPlan, forecastsOf } from '../../model/site-recovery';
 
 export interface FailoverOptions {
   target: string;
@@ -99,6 +100,8 @@ interface Order extends FailoverOptions {
   reason: string;
   /** The site whose recovery this is, if the groups are all that remain there. */
   allFrom?: string;
+/** The plans that such a recovery follows. */
+plans?: { followed: FollowedPlan[]; isIgnored: boolean };
 }
 
 /** The request that a preview leads to, with its equivalent command. Only groups that need it get `force`. */
@@ -107,9 +110,10 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
   const session = useSession();
   const [suffix] = useState(() => uniqueSuffix(connection.now()));
   const reason = order.reason.trim() || undefined;
-  const starting = forecasts
+  const planOf = new Map(order.plans?.followed.flatMap((one) => forecastsOf(one).map(({ group }) => [group.id, one.plan.name] as const)));
+const starting = forecasts
     .filter((one) => wouldStart(one, isConfirmed))
-    .map((one) => ({ group: one.group, force: isConfirmed && countOf([one], 'NeedsConfirmation') > 0 }));
+    .map((one) => ({ group: one.group, force: isConfirmed && countOf([one], 'NeedsConfirmation') > 0, plan: planOf.get(one.group.id) }));
   const vms = countOf(forecasts, 'Ready') + (isConfirmed ? countOf(forecasts, 'NeedsConfirmation') : 0);
   const type = emergency ? 'emergency' : 'planned';
   const commands = allFrom
@@ -119,6 +123,7 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
         deployment,
         emergency,
         force: starting.some((one) => one.force),
+'ignore-plans': order.plans?.isIgnored,
         reason,
       })
     : starting
@@ -157,44 +162,36 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
     deployment,
     requestName(`site-${type}`, suffix),
     {
-      groups: starting.map(({ group, force }) => ({ namespace: group.namespace, name: group.name, force })),
+      groups: starting.map(({ group, force, plan }) => ({ namespace: group.namespace, name: group.name, force, plan })),
       targetCluster: target,
       type,
       reason,
     },
     session,
   );
-  /** Returns the errors of groups that could not be started. A run is never a precondition: a group that it does not take gets its own Failover. */
-  const start = async () => {
-    const groups = starting.map(({ group, force }) => ({ group: group.name, namespace: group.namespace, force }));
-    const taken = await request<{ failovers: Record<string, string> }>('POST', pathOf(deployment, 'runs'), {
-      groups,
-      target,
-      emergency,
-      reason,
-    }).then(
-      (run) => run.failovers,
-      (): Record<string, string> => ({}),
-    );
+/** Returns what went wrong. A run is never a precondition: if it cannot be created, each group gets its own Failover. */
+const start = async () => {
+const groups = starting.map(({ group, force, plan }) => ({ group: group.name, namespace: group.namespace, force, plan }));
+const refusal = await request('POST', pathOf(deployment, 'runs'), { groups, target, emergency, reason }).then(() => undefined, (error: Error) => error);
+if (!refusal) return [];
     const queue = throttle();
     const errors = await Promise.all(
-      starting
-        .filter(({ group }) => !taken[group.id])
+      [...starting]
         .sort((a, b) => a.group.priority - b.group.priority)
         .map(({ group, force }) =>
           queue(() => post(deployment, group, { target, emergency, force, reason })).then(
             () => [],
-            (error: Error) => [`${group.id}: ${error.message}`],
+            (error: Error) => [`${group.id} was not started: ${error.message}`],
           ),
         ),
     );
-    return errors.flat();
+    return [...(planOf.size ? [`The groups were requested without their plans: ${refusal.message}`] : []), ...errors.flat()];
   };
   return { vms, command: commands, manifest, start };
 }
 
-/** Fails if any group was not started. */
+/** Fails unless everything started as the preview showed. */
 export async function startAll(start: () => Promise<string[]>) {
   const errors = await start();
-  if (errors.length) throw new Error(['These groups were not started:', ...errors].join('\n'));
+  if (errors.length) throw new Error(errors.join('\n'));
 }

@@ -25,8 +25,7 @@ export function useGroupActions() {
   const moveTo = (
     target: Site | undefined,
     groups: Group[],
-    verb = target?.role === 'primary' ? 'Fail back' : 'Fail over',
-  ): Action => ({
+    verb = target?.role === 'primary' ? 'Fail back' : 'Fail over', isWholeSite = false): Action => ({
     label: target ? `${verb} to ${target.name}` : verb,
     unavailable:
       denial('order') ??
@@ -37,7 +36,7 @@ export function useGroupActions() {
           : !groups.length
             ? `No groups are active on ${otherSite(sites, target.name)?.name}.`
             : undefined),
-    run: () => open(<FailoverDialog groups={groups} target={target!.name} verb={verb} />),
+    run: () => open(<FailoverDialog groups={groups} target={target!.name} verb={verb} isWholeSite={isWholeSite} />),
   });
   const unlessBusy = (group: Group, action: Action): Action =>
     isBusy(group) ? { ...action, unavailable: BUSY } : action;

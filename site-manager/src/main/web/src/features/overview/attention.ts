@@ -6,6 +6,7 @@ import { type Group, hasSplitBrain, isBusy, isRecoverable } from '../../model/gr
 import { hasOutage, isDown, outageTitle, SITE_STATUS, siteNamed } from '../../model/site';
 import type { State } from '../../model/state';
 import { conditionTone, SEVERITY, type Tone } from '../../model/status';
+import { isSiteRecovery } from '../../model/site-recovery';
 
 export interface Finding {
   tone: Tone;
@@ -118,7 +119,7 @@ export function findingsOf(state: State, paths: Paths): Finding[] {
       'View commands',
       paths.operations,
     );
-  for (const run of state.runs.filter((one) => one.status.phase === 'Waiting'))
+  for (const run of state.runs.filter((one) => one.status.phase === 'Waiting' && (!isSiteRecovery(one) || one.status.needsConfirmation)))
     add('warning', 'A run is waiting for a decision', run.name, 'Decide', paths.run(run.name));
   findings.push(...groupFindings(state, paths));
   for (const { name, readiness, forecast } of state.plans) {

@@ -14,6 +14,7 @@ import { useDenial, useDeployment } from '../../feed/context';
 import { duration, parseTime, someOf } from '../../lib/format';
 import { command } from '../../lib/shell';
 import { isGroupStep, type Run, stepVerdict } from '../../model/plan';
+import { runsOfPlans } from '../../model/site-recovery';
 import { ManualCommands } from '../operations/ManualCommands';
 import { Decisions } from './Decisions';
 import { ReportButton } from './ReportButton';
@@ -129,7 +130,7 @@ export function RunPage() {
       status={<Status {...run.verdict} />}
       actions={<RunActions run={run} />}
     >
-      <Decisions run={run} />
+      {[run, ...runsOfPlans(run, state.runs)].map((one) => (<Decisions key={one.name} run={one} />))}
       {message && phase !== 'Waiting' && (
         <Notice tone={run.verdict.tone} title={run.verdict.label}>
           <Message text={message} />
@@ -170,9 +171,7 @@ export function RunPage() {
                 cell: (step) => (
                   <>
                     {failovers.has(step.child ?? '') ? (
-                      <Link to={paths.failover(step.child!)}>{step.name}</Link>
-                    ) : (
-                      step.name
+                      <Link to={paths.failover(step.child!)}>{step.name}</Link> ) : state.runs.some((one) => one.uid === step.childUid) ? (<Link to={paths.run(step.child!)}>{step.name}</Link>) : ( step.name
                     )}
                     {step.attempt > 1 && <Secondary>Attempt {step.attempt}</Secondary>}
                   </>

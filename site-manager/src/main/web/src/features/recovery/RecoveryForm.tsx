@@ -9,6 +9,7 @@ import { count } from '../../lib/format';
 import { countOf } from '../../model/forecast';
 import type { Group } from '../../model/group';
 import type { Site } from '../../model/site';
+import { BootGaps, PlanPreview, usePlans } from '../failover/PlanPreview';
 import { Checking, PowerOffField, Preview } from '../failover/Preview';
 import { useFailoverRequest, useForecasts } from '../failover/requests';
 
@@ -24,17 +25,18 @@ export function RecoveryForm({
   groups: Group[];
   onSubmit: (start: () => Promise<string[]>) => void;
 }) {
-  const { state, paths } = useDeployment();
+  const { paths } = useDeployment();
   const [reason, setReason] = useState('');
   const [entered, setEntered] = useState('');
   const options = { target, emergency: true };
   const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
-  const { vms, start, ...equivalent } = useFailoverRequest({
+  const plans = usePlans(forecasts ?? [], options);
+const { vms, start, ...equivalent } = useFailoverRequest({
     ...options,
     forecasts: forecasts ?? [],
     isConfirmed,
     reason,
-    allFrom: lost.name,
+    allFrom: lost.name, plans,
   });
   if (!forecasts) return <Checking />;
   const unconfirmed = countOf(forecasts, 'NeedsConfirmation');
@@ -42,7 +44,9 @@ export function RecoveryForm({
   return (
     <>
       <Preview forecasts={forecasts} showDowntime={false} checkAgain={checkAgain} />
-      {vms + unconfirmed > 0 && (
+      <PlanPreview plans={plans} isConfirmed={isConfirmed} />
+<BootGaps forecasts={forecasts} isConfirmed={isConfirmed} />
+{vms + unconfirmed > 0 && (
         <Form onSubmit={(event) => event.preventDefault()}>
           {unconfirmed > 0 && (
             <PowerOffField source={lost} vms={unconfirmed} value={isConfirmed} onChange={setConfirmed} />
@@ -65,14 +69,8 @@ export function RecoveryForm({
         </Form>
       )}
       <Secondary>
-        All groups start at once, by priority. You can also fail over{' '}
-        <Link to={`${paths.groups}?site=${lost.name}`}>selected groups</Link>
-        {state.plans.length > 0 && (
-          <>
-            , or run a <Link to={paths.plans}>recovery plan</Link> to start them in stages
-          </>
-        )}
-        .
+        {plans.followed.length ? 'Groups without a plan start alongside' : 'All groups start at once'}, by priority. You can also fail over{' '}
+<Link to={`${paths.groups}?site=${lost.name}`}>selected groups</Link>.
       </Secondary>
     </>
   );

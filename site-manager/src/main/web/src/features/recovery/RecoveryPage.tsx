@@ -12,18 +12,21 @@ import { count, number, someOf, sum } from '../../lib/format';
 import { failoverVerdict, isOpen } from '../../model/failover';
 import { missingVms, recoveriesOf, type Recovery } from '../../model/forecast';
 import { lossText } from '../../model/loss';
+import type { Run } from '../../model/plan';
 import { isDown, otherSite, type Site, SITE_STATUS, siteNamed } from '../../model/site';
+import { queuedGroups, recoveringRuns } from '../../model/site-recovery';
 import type { Verdict } from '../../model/status';
 import { startAll } from '../failover/requests';
 import { ManualCommands } from '../operations/ManualCommands';
+import { Decisions } from '../plans/Decisions';
 import { NextSteps } from './NextSteps';
 import { RecoveryForm } from './RecoveryForm';
 
-function outcome(recoveries: Recovery[], target: string): Verdict {
+function outcome(recoveries: Recovery[], target: string, runs: Run[]): Verdict {
   const all = sum(recoveries, ({ group }) => group.vms.length);
   const missing = missingVms(recoveries);
   const recovered = `${number(all - missing)} of ${count(all, 'protected VM')} recovered on ${target}`;
-  if (recoveries.some(({ failover }) => isOpen(failover))) return { tone: 'progress', label: `${recovered} so far` };
+  if (runs.length || recoveries.some(({ failover }) => isOpen(failover))) return { tone: 'progress', label: `${recovered} so far` };
   if (missing)
     return {
       tone: missing < all ? 'warning' : 'danger',
@@ -40,9 +43,10 @@ function outcome(recoveries: Recovery[], target: string): Verdict {
     : { tone: 'success', label: recovered, detail: 'No data was lost.' };
 }
 
-function RecoveryProgress({ recoveries, target }: { recoveries: Recovery[]; target: string }) {
+function RecoveryProgress({ recoveries, target, runs }: { recoveries: Recovery[]; target: string; runs: Run[] }) {
   const { paths } = useDeployment();
-  const { tone, label, detail } = outcome(recoveries, target);
+  const { tone, label, detail } = outcome(recoveries, target, runs);
+const queued = queuedGroups(runs);
   const all = sum(recoveries, ({ group }) => group.vms.length);
   const isComplete = ({ group, recovered }: Recovery) => Number(recovered === group.vms.length);
   return (
@@ -59,7 +63,10 @@ function RecoveryProgress({ recoveries, target }: { recoveries: Recovery[]; targ
           max={all}
         />
       )}
-      <ManualCommands />
+      {runs.map((run) => (<Decisions key={run.name} run={run} />))}
+{runs.filter((run) => run.spec.plan && run.status.phase !== 'Waiting').map((run) => (
+<Secondary key={run.name}><Link to={paths.run(run.name)}>Plan {run.spec.plan}</Link>: <Message text={run.status.message ?? 'starting'} /></Secondary>))}
+<ManualCommands />
       <SimpleTable
         label="Groups"
         rows={[...recoveries].sort((a, b) => isComplete(a) - isComplete(b))}
@@ -76,9 +83,7 @@ function RecoveryProgress({ recoveries, target }: { recoveries: Recovery[]; targ
           },
           {
             title: 'Status',
-            cell: ({ failover }) =>
-              failover ? (
-                <>
+            cell: ({ group, failover }) => failover ? ( <>
                   <Status {...failoverVerdict(failover)} />
                   {failover.state === 'failed' && (
                     <Secondary>
@@ -87,7 +92,7 @@ function RecoveryProgress({ recoveries, target }: { recoveries: Recovery[]; targ
                   )}
                 </>
               ) : (
-                <Status tone="neutral" label="Not started" />
+                <Status tone="neutral" label={queued.has(group.id) ? 'Waiting for its stage' : 'Not started'} />
               ),
           },
           {
@@ -118,10 +123,12 @@ function GuidedRecovery({ lost, target }: { lost: Site; target: Site }) {
   const submission = useMutation({ mutationFn: startAll });
   const [checksEarly, setChecksEarly] = useState(false);
   const recoveries = recoveriesOf(lost, target.name, state.groups, state.failovers);
-  const isRunning = submission.isPending || recoveries.some(({ failover }) => isOpen(failover));
+  const runs = recoveringRuns(state.runs, target.name);
+const queued = queuedGroups(runs);
+const isRunning = submission.isPending || runs.length > 0 || recoveries.some(({ failover }) => isOpen(failover));
   const hasStarted = isRunning || recoveries.some(({ failover }) => failover);
   const remaining = recoveries.filter(
-    ({ group, failover, recovered }) => !isOpen(failover) && recovered < group.vms.length,
+    ({ group, failover, recovered }) => !isOpen(failover) && !queued.has(group.id) && recovered < group.vms.length,
   );
   const unprotected = state.vms.filter((vm) => !vm.group && vm.site === lost.name).map((vm) => vm.id);
   const current = isRunning ? 1 : remaining.length ? 0 : 2;
@@ -164,7 +171,7 @@ function GuidedRecovery({ lost, target }: { lost: Site; target: Site }) {
           {SITE_STATUS[target.status].detail}
         </Notice>
       )}
-      {hasStarted && <RecoveryProgress recoveries={recoveries} target={target.name} />}
+      {hasStarted && <RecoveryProgress recoveries={recoveries} target={target.name} runs={runs} />}
       {unprotected.length > 0 && (
         <Notice tone="warning" title={`${count(unprotected.length, 'unprotected VM')} cannot be recovered`}>
           In no protection group: {someOf(unprotected)}.{' '}

@@ -17,8 +17,7 @@ export function useSiteActions() {
     failOverTo: (target: Site): Action =>
       moveTo(
         target,
-        state.groups.filter((group) => group.activeSite && group.activeSite !== target.name),
-      ),
+        state.groups.filter((group) => group.activeSite && group.activeSite !== target.name), undefined, true),
     replace: (site: Site): Action => ({
       label: 'Replace site',
       isDanger: true,

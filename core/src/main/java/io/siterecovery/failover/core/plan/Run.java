@@ -11,6 +11,7 @@ import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.RunNames;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -228,8 +229,6 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
     }
 
     private String childName(String step, int attempt) {
-        String uid = meta.uid().replace("-", "");
-        return "run-%s-%s-%d"
-                .formatted(uid.substring(0, Math.min(12, uid.length())), step, attempt);
+        return RunNames.child(meta.uid(), step, attempt);
     }
 }
