@@ -18,6 +18,7 @@ import io.siterecovery.pgctl.failover.VmPlan.Kind;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.plan.RunAdvice;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -83,21 +84,19 @@ record PlanPreview(SitePlan site, SiteCatalog catalog, FailoverOptions options) 
     }
 
     private static String dataLoss(List<GroupPlan> groups) {
-        List<GroupPlan> starting =
-                groups.stream().filter(one -> one.request(true).isPresent()).toList();
-        List<FailoverStatus.DataLoss> losses =
-                dryRuns(starting.stream().filter(one -> one.mayLoseData(true)).toList()).stream()
-                        .map(
-                                dryRun ->
-                                        Objects.requireNonNullElseGet(
-                                                dryRun.dataLoss(),
-                                                () ->
-                                                        new FailoverStatus.DataLoss(
-                                                                "Unknown", null, null, null)))
-                        .toList();
-        return starting.isEmpty()
+        return groups.stream().noneMatch(one -> one.request(true).isPresent())
                 ? "-"
-                : losses.isEmpty() ? "none" : DataLossText.brief(DataLosses.total(losses));
+                : totalLoss(groups).map(DataLossText::brief).orElse("none");
+    }
+
+    /** Empty if no data can be lost. */
+    private static Optional<FailoverStatus.DataLoss> totalLoss(List<GroupPlan> groups) {
+        var unknown = new FailoverStatus.DataLoss("Unknown", null, null, null);
+        List<FailoverStatus.DataLoss> losses =
+                dryRuns(groups.stream().filter(one -> one.mayLoseData(true)).toList()).stream()
+                        .map(dryRun -> Objects.requireNonNullElse(dryRun.dataLoss(), unknown))
+                        .toList();
+        return losses.isEmpty() ? Optional.empty() : Optional.of(DataLosses.total(losses));
     }
 
     private static List<FailoverStatus> dryRuns(List<GroupPlan> groups) {
@@ -142,6 +141,13 @@ record PlanPreview(SitePlan site, SiteCatalog catalog, FailoverOptions options) 
     }
 
     void print(Terminal terminal) {
+        totalLoss(site.groups())
+                .filter(_ -> !byPlan().isEmpty())
+                .ifPresent(
+                        loss ->
+                                terminal.warning(
+                                        DataLossText.LABEL
+                                                + DataLossText.of(loss, Instant.now(), false)));
         byPlan().forEach((plan, groups) -> print(terminal, plan, groups));
         if (!options.ignorePlans) {
             catalog.notes(site.groups().stream().map(GroupPlan::group).toList())

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;

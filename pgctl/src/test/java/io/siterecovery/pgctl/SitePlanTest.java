@@ -19,11 +19,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.Config;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.Estate.Draft;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.SitePlan.Consent;
+import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
 import io.siterecovery.pgctl.output.Terminal;
@@ -31,6 +33,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -407,9 +410,11 @@ class SitePlanTest {
 
     private void openRun(String type, String commit) {
         runs.clear();
+        Config neverCalled = Config.empty();
+        neverCalled.setMasterUrl("http://127.0.0.1");
         runs.add(
                 new StoredRun(
-                        PRIMARY.api(),
+                        new ApiServer("cluster3", neverCalled, Duration.ZERO),
                         json(
                                 """
         {"metadata":{"namespace":"dr-prod","name":"store-1"},
