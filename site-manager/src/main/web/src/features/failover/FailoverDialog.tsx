@@ -14,9 +14,18 @@ import { Checking, PowerOffField, Preview } from './Preview';
 import { startAll, useFailoverRequest, useForecasts } from './requests';
 
 /** Previews a failover with dry runs, and starts it. If data may be lost, it requires a name and a reason. */
-export default function FailoverDialog({ groups, target, verb, isWholeSite }: { groups: Group[]; target: string; verb: string;
-/** The groups are all that the other site has, so they follow their plans. */
-isWholeSite?: boolean }) {
+export default function FailoverDialog({
+  groups,
+  target,
+  verb,
+  isWholeSite,
+}: {
+  groups: Group[];
+  target: string;
+  verb: string;
+  /** The groups are all that the other site has, so they follow their plans. */
+  isWholeSite?: boolean;
+}) {
   const { state, paths } = useDeployment();
   const navigate = useNavigate();
   const { close } = useDialog();
@@ -27,15 +36,19 @@ isWholeSite?: boolean }) {
   const options = { target, emergency, partial: allowsPartial && !emergency };
   const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
   const plans = usePlans(forecasts ?? [], options);
-const { vms, start, ...equivalent } = useFailoverRequest({
+  const { vms, start, ...equivalent } = useFailoverRequest({
     ...options,
     forecasts: forecasts ?? [],
-    isConfirmed, reason, ...(isWholeSite && { allFrom: source.name, plans }) });
+    isConfirmed,
+    reason,
+    ...(isWholeSite && { allFrom: source.name, plans }),
+  });
 
   const single = groups.length === 1 ? groups[0] : undefined;
   const unconfirmed = countOf(forecasts ?? [], 'NeedsConfirmation');
   const isRisky = emergency || options.partial || !!forecasts?.some((one) => !one.lossless && !one.refusal);
-  const offersPartial = !emergency && !isWholeSite && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
+  const offersPartial =
+    !emergency && !isWholeSite && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
   return (
     <ActionDialog
       title={`${verb} ${single?.name ?? count(groups.length, 'group')} to ${target}`}
@@ -81,8 +94,8 @@ const { vms, start, ...equivalent } = useFailoverRequest({
         <Checking />
       )}
       {forecasts && isWholeSite && <PlanPreview plans={plans} isConfirmed={isConfirmed} />}
-<BootGaps forecasts={forecasts ?? []} isConfirmed={isConfirmed} />
-{offersPartial && (
+      <BootGaps forecasts={forecasts ?? []} isConfirmed={isConfirmed} />
+      {offersPartial && (
         <CheckField
           label="Skip VMs that cannot fail over"
           help="They stay stopped at both sites until another failover recovers them."

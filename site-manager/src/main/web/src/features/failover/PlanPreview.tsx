@@ -64,7 +64,9 @@ function PlanTable({ followed }: { followed: FollowedPlan[] }) {
           width: 35,
           cell: ({ plan: { status }, approvals }) => (
             <>
-              {status.estimateSeconds === undefined ? 'not measured yet' : `about ${durationText(status.estimateSeconds)}`}
+              {status.estimateSeconds === undefined
+                ? 'not measured yet'
+                : `about ${durationText(status.estimateSeconds)}`}
               {approvals.map(({ step, users }) => (
                 <Secondary key={step}>
                   Waits for the approval {step} by {users.join(' or ')}

@@ -100,8 +100,8 @@ interface Order extends FailoverOptions {
   reason: string;
   /** The site whose recovery this is, if the groups are all that remain there. */
   allFrom?: string;
-/** The plans that such a recovery follows. */
-plans?: { followed: FollowedPlan[]; isIgnored: boolean };
+  /** The plans that such a recovery follows. */
+  plans?: { followed: FollowedPlan[]; isIgnored: boolean };
 }
 
 /** The request that a preview leads to, with its equivalent command. Only groups that need it get `force`. */
@@ -110,10 +110,16 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
   const session = useSession();
   const [suffix] = useState(() => uniqueSuffix(connection.now()));
   const reason = order.reason.trim() || undefined;
-  const planOf = new Map(order.plans?.followed.flatMap((one) => forecastsOf(one).map(({ group }) => [group.id, one.plan.name] as const)));
-const starting = forecasts
+  const planOf = new Map(
+    order.plans?.followed.flatMap((one) => forecastsOf(one).map(({ group }) => [group.id, one.plan.name] as const)),
+  );
+  const starting = forecasts
     .filter((one) => wouldStart(one, isConfirmed))
-    .map((one) => ({ group: one.group, force: isConfirmed && countOf([one], 'NeedsConfirmation') > 0, plan: planOf.get(one.group.id) }));
+    .map((one) => ({
+      group: one.group,
+      force: isConfirmed && countOf([one], 'NeedsConfirmation') > 0,
+      plan: planOf.get(one.group.id),
+    }));
   const vms = countOf(forecasts, 'Ready') + (isConfirmed ? countOf(forecasts, 'NeedsConfirmation') : 0);
   const type = emergency ? 'emergency' : 'planned';
   const commands = allFrom
@@ -123,7 +129,7 @@ const starting = forecasts
         deployment,
         emergency,
         force: starting.some((one) => one.force),
-'ignore-plans': order.plans?.isIgnored,
+        'ignore-plans': order.plans?.isIgnored,
         reason,
       })
     : starting
@@ -169,11 +175,19 @@ const starting = forecasts
     },
     session,
   );
-/** Returns what went wrong. A run is never a precondition: if it cannot be created, each group gets its own Failover. */
-const start = async () => {
-const groups = starting.map(({ group, force, plan }) => ({ group: group.name, namespace: group.namespace, force, plan }));
-const refusal = await request('POST', pathOf(deployment, 'runs'), { groups, target, emergency, reason }).then(() => undefined, (error: Error) => error);
-if (!refusal) return [];
+  /** Returns what went wrong. A run is never a precondition: if it cannot be created, each group gets its own Failover. */
+  const start = async () => {
+    const groups = starting.map(({ group, force, plan }) => ({
+      group: group.name,
+      namespace: group.namespace,
+      force,
+      plan,
+    }));
+    const refusal = await request('POST', pathOf(deployment, 'runs'), { groups, target, emergency, reason }).then(
+      () => undefined,
+      (error: Error) => error,
+    );
+    if (!refusal) return [];
     const queue = throttle();
     const errors = await Promise.all(
       [...starting]
@@ -185,7 +199,10 @@ if (!refusal) return [];
           ),
         ),
     );
-    return [...(planOf.size ? [`The groups were requested without their plans: ${refusal.message}`] : []), ...errors.flat()];
+    return [
+      ...(planOf.size ? [`The groups were requested without their plans: ${refusal.message}`] : []),
+      ...errors.flat(),
+    ];
   };
   return { vms, command: commands, manifest, start };
 }

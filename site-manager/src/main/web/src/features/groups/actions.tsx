@@ -25,7 +25,9 @@ export function useGroupActions() {
   const moveTo = (
     target: Site | undefined,
     groups: Group[],
-    verb = target?.role === 'primary' ? 'Fail back' : 'Fail over', isWholeSite = false): Action => ({
+    verb = target?.role === 'primary' ? 'Fail back' : 'Fail over',
+    isWholeSite = false,
+  ): Action => ({
     label: target ? `${verb} to ${target.name}` : verb,
     unavailable:
       denial('order') ??

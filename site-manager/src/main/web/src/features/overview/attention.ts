@@ -119,7 +119,9 @@ export function findingsOf(state: State, paths: Paths): Finding[] {
       'View commands',
       paths.operations,
     );
-  for (const run of state.runs.filter((one) => one.status.phase === 'Waiting' && (!isSiteRecovery(one) || one.status.needsConfirmation)))
+  for (const run of state.runs.filter(
+    (one) => one.status.phase === 'Waiting' && (!isSiteRecovery(one) || one.status.needsConfirmation),
+  ))
     add('warning', 'A run is waiting for a decision', run.name, 'Decide', paths.run(run.name));
   findings.push(...groupFindings(state, paths));
   for (const { name, readiness, forecast } of state.plans) {

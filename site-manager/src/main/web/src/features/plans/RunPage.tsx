@@ -130,7 +130,9 @@ export function RunPage() {
       status={<Status {...run.verdict} />}
       actions={<RunActions run={run} />}
     >
-      {[run, ...runsOfPlans(run, state.runs)].map((one) => (<Decisions key={one.name} run={one} />))}
+      {[run, ...runsOfPlans(run, state.runs)].map((one) => (
+        <Decisions key={one.name} run={one} />
+      ))}
       {message && phase !== 'Waiting' && (
         <Notice tone={run.verdict.tone} title={run.verdict.label}>
           <Message text={message} />
@@ -171,7 +173,11 @@ export function RunPage() {
                 cell: (step) => (
                   <>
                     {failovers.has(step.child ?? '') ? (
-                      <Link to={paths.failover(step.child!)}>{step.name}</Link> ) : state.runs.some((one) => one.uid === step.childUid) ? (<Link to={paths.run(step.child!)}>{step.name}</Link>) : ( step.name
+                      <Link to={paths.failover(step.child!)}>{step.name}</Link>
+                    ) : state.runs.some((one) => one.uid === step.childUid) ? (
+                      <Link to={paths.run(step.child!)}>{step.name}</Link>
+                    ) : (
+                      step.name
                     )}
                     {step.attempt > 1 && <Secondary>Attempt {step.attempt}</Secondary>}
                   </>

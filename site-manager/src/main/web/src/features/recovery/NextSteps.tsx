@@ -11,7 +11,8 @@ export function NextSteps({ lost }: { lost: Site }) {
   const actions = useSiteActions();
   const run = state.runs.find(
     (one) =>
-      one.spec.type === 'emergency' && !(one.spec.plan && one.spec.groups) &&
+      one.spec.type === 'emergency' &&
+      !(one.spec.plan && one.spec.groups) &&
       one.status.targetCluster !== lost.name &&
       Date.parse(one.status.finishedAt ?? '') >= (lost.since ?? 0),
   );

@@ -31,12 +31,13 @@ export function RecoveryForm({
   const options = { target, emergency: true };
   const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
   const plans = usePlans(forecasts ?? [], options);
-const { vms, start, ...equivalent } = useFailoverRequest({
+  const { vms, start, ...equivalent } = useFailoverRequest({
     ...options,
     forecasts: forecasts ?? [],
     isConfirmed,
     reason,
-    allFrom: lost.name, plans,
+    allFrom: lost.name,
+    plans,
   });
   if (!forecasts) return <Checking />;
   const unconfirmed = countOf(forecasts, 'NeedsConfirmation');
@@ -45,8 +46,8 @@ const { vms, start, ...equivalent } = useFailoverRequest({
     <>
       <Preview forecasts={forecasts} showDowntime={false} checkAgain={checkAgain} />
       <PlanPreview plans={plans} isConfirmed={isConfirmed} />
-<BootGaps forecasts={forecasts} isConfirmed={isConfirmed} />
-{vms + unconfirmed > 0 && (
+      <BootGaps forecasts={forecasts} isConfirmed={isConfirmed} />
+      {vms + unconfirmed > 0 && (
         <Form onSubmit={(event) => event.preventDefault()}>
           {unconfirmed > 0 && (
             <PowerOffField source={lost} vms={unconfirmed} value={isConfirmed} onChange={setConfirmed} />
@@ -69,8 +70,8 @@ const { vms, start, ...equivalent } = useFailoverRequest({
         </Form>
       )}
       <Secondary>
-        {plans.followed.length ? 'Groups without a plan start alongside' : 'All groups start at once'}, by priority. You can also fail over{' '}
-<Link to={`${paths.groups}?site=${lost.name}`}>selected groups</Link>.
+        {plans.followed.length ? 'Groups without a plan start alongside' : 'All groups start at once'}, by priority. You
+        can also fail over <Link to={`${paths.groups}?site=${lost.name}`}>selected groups</Link>.
       </Secondary>
     </>
   );

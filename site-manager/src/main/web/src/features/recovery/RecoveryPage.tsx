@@ -26,7 +26,8 @@ function outcome(recoveries: Recovery[], target: string, runs: Run[]): Verdict {
   const all = sum(recoveries, ({ group }) => group.vms.length);
   const missing = missingVms(recoveries);
   const recovered = `${number(all - missing)} of ${count(all, 'protected VM')} recovered on ${target}`;
-  if (runs.length || recoveries.some(({ failover }) => isOpen(failover))) return { tone: 'progress', label: `${recovered} so far` };
+  if (runs.length || recoveries.some(({ failover }) => isOpen(failover)))
+    return { tone: 'progress', label: `${recovered} so far` };
   if (missing)
     return {
       tone: missing < all ? 'warning' : 'danger',
@@ -46,7 +47,7 @@ function outcome(recoveries: Recovery[], target: string, runs: Run[]): Verdict {
 function RecoveryProgress({ recoveries, target, runs }: { recoveries: Recovery[]; target: string; runs: Run[] }) {
   const { paths } = useDeployment();
   const { tone, label, detail } = outcome(recoveries, target, runs);
-const queued = queuedGroups(runs);
+  const queued = queuedGroups(runs);
   const all = sum(recoveries, ({ group }) => group.vms.length);
   const isComplete = ({ group, recovered }: Recovery) => Number(recovered === group.vms.length);
   return (
@@ -63,10 +64,18 @@ const queued = queuedGroups(runs);
           max={all}
         />
       )}
-      {runs.map((run) => (<Decisions key={run.name} run={run} />))}
-{runs.filter((run) => run.spec.plan && run.status.phase !== 'Waiting').map((run) => (
-<Secondary key={run.name}><Link to={paths.run(run.name)}>Plan {run.spec.plan}</Link>: <Message text={run.status.message ?? 'starting'} /></Secondary>))}
-<ManualCommands />
+      {runs.map((run) => (
+        <Decisions key={run.name} run={run} />
+      ))}
+      {runs
+        .filter((run) => run.spec.plan && run.status.phase !== 'Waiting')
+        .map((run) => (
+          <Secondary key={run.name}>
+            <Link to={paths.run(run.name)}>Plan {run.spec.plan}</Link>:{' '}
+            <Message text={run.status.message ?? 'starting'} />
+          </Secondary>
+        ))}
+      <ManualCommands />
       <SimpleTable
         label="Groups"
         rows={[...recoveries].sort((a, b) => isComplete(a) - isComplete(b))}
@@ -83,7 +92,9 @@ const queued = queuedGroups(runs);
           },
           {
             title: 'Status',
-            cell: ({ group, failover }) => failover ? ( <>
+            cell: ({ group, failover }) =>
+              failover ? (
+                <>
                   <Status {...failoverVerdict(failover)} />
                   {failover.state === 'failed' && (
                     <Secondary>
@@ -124,8 +135,8 @@ function GuidedRecovery({ lost, target }: { lost: Site; target: Site }) {
   const [checksEarly, setChecksEarly] = useState(false);
   const recoveries = recoveriesOf(lost, target.name, state.groups, state.failovers);
   const runs = recoveringRuns(state.runs, target.name);
-const queued = queuedGroups(runs);
-const isRunning = submission.isPending || runs.length > 0 || recoveries.some(({ failover }) => isOpen(failover));
+  const queued = queuedGroups(runs);
+  const isRunning = submission.isPending || runs.length > 0 || recoveries.some(({ failover }) => isOpen(failover));
   const hasStarted = isRunning || recoveries.some(({ failover }) => failover);
   const remaining = recoveries.filter(
     ({ group, failover, recovered }) => !isOpen(failover) && !queued.has(group.id) && recovered < group.vms.length,

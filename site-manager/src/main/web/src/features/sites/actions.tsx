@@ -17,7 +17,10 @@ export function useSiteActions() {
     failOverTo: (target: Site): Action =>
       moveTo(
         target,
-        state.groups.filter((group) => group.activeSite && group.activeSite !== target.name), undefined, true),
+        state.groups.filter((group) => group.activeSite && group.activeSite !== target.name),
+        undefined,
+        true,
+      ),
     replace: (site: Site): Action => ({
       label: 'Replace site',
       isDanger: true,

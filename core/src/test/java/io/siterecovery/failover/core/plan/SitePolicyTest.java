@@ -193,14 +193,11 @@ class SitePolicyTest extends RunScene {
                  'plan':{'digest':'sha256:0','resolved':{'stages':[{'name':'all','groups':[{'namespace':'shop','name':'db'}]}]}},
                  'steps':[{'name':'shop/db','stage':'all','state':'Running','attempt':1,
                            'child':'run-site-shop.db-1','startedAt':'%1$s'}]}
-                """;
+                """
+                        .formatted(NOW);
         run =
                 newRun("site", "'groups':[{'namespace':'shop','name':'db'}]")
-                        .with(
-                                ResourceJson.read(
-                                        "status",
-                                        json(stored.formatted(NOW)),
-                                        RecoveryRunStatus.class));
+                        .with(ResourceJson.read("status", json(stored), RecoveryRunStatus.class));
         reconcile();
         end(DB, "Completed");
         assertThat(progress()).isEqualTo("Completed Unverified: Succeeded");
