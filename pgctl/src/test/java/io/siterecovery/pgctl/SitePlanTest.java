@@ -343,7 +343,7 @@ class SitePlanTest {
     @Test
     void a_repeat_continues_an_open_run_unless_it_needs_the_lost_site() {
         openRun("emergency", "\"committedAt\":\"2027-01-09T02:00:00Z\",");
-        assertThat(mixed().groups().getLast().vms().getFirst().kind()).isEqualTo(Kind.IN_PROGRESS);
+        assertThat(mixed().groups().getLast().basis()).isInstanceOf(GroupPlan.Basis.InRun.class);
         openRun("planned", "");
         assertThat(mixed().groups().getLast().vms().getFirst().kind()).isEqualTo(Kind.READY);
     }
