@@ -36,6 +36,13 @@ final class DrbdRouter {
      */
     private static final Duration PROMPT_AFTER_A_CHANGE = Duration.ofMillis(500);
 
+    /**
+     * During an outage, the heartbeats of this period share a record. Each record lists all nodes
+     * of the site and wakes the waiting failovers, so one per heartbeat would cost the square of
+     * the nodes.
+     */
+    private static final Duration BATCH = Duration.ofMillis(100);
+
     private final TenantContext tenant;
     private final Context context;
     private final SharedVerticles<SiteStates> sites;
@@ -48,13 +55,14 @@ final class DrbdRouter {
     private final Promise<Void> started = Promise.promise();
     private @Nullable SiteStates site;
     private Map<String, RoutedBeat> heartbeats = Map.of();
+    private boolean batching;
     private boolean stopped;
     private volatile boolean caughtUp;
 
     /**
      * Prepares the routing; {@link #start} begins it.
      *
-     * @param urgent whether to forward heartbeats at once instead of once a second. True while a
+     * @param urgent whether to forward heartbeats promptly instead of once a second. True while a
      *     site has a problem, because failovers may wait for the next heartbeat of the other site's
      *     nodes. Called on any thread
      */
@@ -176,6 +184,25 @@ final class DrbdRouter {
         }
     }
 
+    private void received(Map<String, RoutedBeat> last) {
+        if (!urgent.getAsBoolean()) {
+            publish(last);
+            return;
+        }
+        heartbeats = last;
+        if (!batching) {
+            batching = true;
+            tenant.vertx().setTimer(BATCH.toMillis(), _ -> endBatch());
+        }
+    }
+
+    private void endBatch() {
+        batching = false;
+        if (!stopped) {
+            publish(heartbeats);
+        }
+    }
+
     private void publish(Map<String, RoutedBeat> last) {
         heartbeats = last;
         if (!heartbeats.isEmpty() || routed.has(cluster)) {
@@ -207,7 +234,7 @@ final class DrbdRouter {
         private final PendingAcknowledgements pending = new PendingAcknowledgements();
         private long promptUntil = System.nanoTime();
         private final LatestHeartbeats heartbeats =
-                new LatestHeartbeats(this::onTenantContext, DrbdRouter.this::publish);
+                new LatestHeartbeats(this::onTenantContext, DrbdRouter.this::received);
 
         @Override
         public void changed(NodeResource at, long offset) {

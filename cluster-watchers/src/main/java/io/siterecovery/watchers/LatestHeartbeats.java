@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a site's heartbeats to a tenant's thread. If several are queued, only the latest is
- * delivered, because during a site outage every agent at the other site sends ten per second to
- * each deployment.
+ * delivered, because during a site outage each heartbeat of each agent goes to every deployment.
  *
  * <p>A heartbeat confirms states, so it must not overtake them. Heartbeats that arrive after a
  * state are therefore delivered after it.

@@ -165,11 +165,11 @@ final class StatePublisher {
     }
 
     /**
-     * Whether a failover may be waiting for heartbeats: a peer is not connected, or a resource has
-     * just lost its Primary.
+     * Whether a failover may be waiting for heartbeats, because a resource has just lost its
+     * Primary. A peer that is not connected does not count, because it may stay down for weeks.
      */
     boolean mayBeAwaited() {
-        return !cutOff.isEmpty() || demotions.any(Instant.now());
+        return demotions.any(Instant.now());
     }
 
     /** Sends all records that may be sent now. */

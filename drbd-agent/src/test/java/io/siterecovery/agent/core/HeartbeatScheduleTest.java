@@ -15,9 +15,9 @@ class HeartbeatScheduleTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private static Instant next(String now, boolean cutOff) {
+    private static Instant next(String now, boolean awaited) {
         Instant at = Instant.parse(now);
-        return at.plus(HeartbeatSchedule.untilNext(at, SECOND, cutOff));
+        return at.plus(HeartbeatSchedule.untilNext(at, SECOND, awaited));
     }
 
     @Test
@@ -29,15 +29,15 @@ class HeartbeatScheduleTest {
     }
 
     @Test
-    void an_emergency_waits_a_tenth_of_a_second_at_most() {
+    void a_failover_waits_a_tenth_of_a_second_at_most() {
         assertThat(next("2026-01-01T00:00:00.370Z", true)).isEqualTo("2026-01-01T00:00:00.400Z");
         assertThat(next("2026-01-01T00:00:00.400Z", true)).isEqualTo("2026-01-01T00:00:00.500Z");
     }
 
     @Test
-    void a_lost_peer_does_not_wait_for_the_end_of_the_interval() {
+    void a_demotion_does_not_wait_for_the_end_of_the_interval() {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
-        AtomicBoolean cutOff = new AtomicBoolean();
+        AtomicBoolean awaited = new AtomicBoolean();
         AtomicInteger sent = new AtomicInteger();
         Deque<Duration> delays = new ArrayDeque<>();
         Deque<Runnable> tasks = new ArrayDeque<>();
@@ -45,7 +45,7 @@ class HeartbeatScheduleTest {
                 new HeartbeatSchedule(
                         now::get,
                         SECOND,
-                        cutOff::get,
+                        awaited::get,
                         (delay, task) -> {
                             delays.add(delay);
                             tasks.add(task);
@@ -56,7 +56,7 @@ class HeartbeatScheduleTest {
         assertThat(delays).containsExactly(SECOND);
 
         now.set(Instant.parse("2026-01-01T00:00:00.260Z"));
-        cutOff.set(true);
+        awaited.set(true);
         schedule.changed();
         schedule.changed();
         assertThat(delays).containsExactly(SECOND, Duration.ofMillis(40));
