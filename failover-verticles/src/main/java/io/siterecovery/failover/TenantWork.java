@@ -52,6 +52,7 @@ import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.zones.FenceRepair;
 import io.siterecovery.failover.zones.OutageReads;
+import io.siterecovery.failover.zones.SilenceCheck;
 import io.siterecovery.failover.zones.Zones;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
@@ -154,6 +155,7 @@ public final class TenantWork {
         capabilities =
                 List.of(
                         failovers,
+                        new SilenceCheck(runtime, view.lag(), ports.writer()),
                         new Zones(services),
                         new OutageReads(services),
                         new FenceRepair(services),
@@ -182,6 +184,7 @@ public final class TenantWork {
 
     /** Handles a record from {@code dr-<d>.clusters}. */
     public void fact(ReceivedEvent event) {
+        view.lag().factRead(event.offset(), event.appendedAt(), runtime.now());
         if (event.data() == null || event.data() instanceof ClusterFact) {
             FactKey key = FactKey.parse(event.key());
             // During the initial read, compaction may have left only another instance's record.
@@ -197,6 +200,7 @@ public final class TenantWork {
         String[] key = event.key().split("/", 3);
         if (event.data() instanceof RoutedBeats heartbeats) {
             view.applyHeartbeats(heartbeats);
+            view.lag().heard(heartbeats, runtime.now());
         } else if (key.length == 3) {
             view.applyDrbd(key[0], key[1], key[2], (RoutedDrbdState) event.data());
         }

@@ -51,7 +51,8 @@ public final class SampleServices {
                                 EventWriter.class,
                                 (method, _) ->
                                         switch (method) {
-                                            case "publish" -> Future.succeededFuture(0L);
+                                            case "publish", "endOffset" ->
+                                                    Future.succeededFuture(0L);
                                             case "outage" -> Optional.empty();
                                             default -> null;
                                         }),

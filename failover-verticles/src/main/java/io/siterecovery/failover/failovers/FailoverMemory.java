@@ -36,6 +36,12 @@ final class FailoverMemory {
     boolean desiredStateShown;
     int leaseDeleteAttempts;
     @Nullable String forcingClient;
+
+    /** When this instance last decided on a state with a deadline of its own. */
+    @Nullable Instant advancedAt;
+
+    CatchUp.@Nullable FactsEnd factsEnd;
+
     private @Nullable Instant fenceTriedSince;
     private boolean clientLookupStarted;
     private @Nullable Stored stored;

@@ -81,6 +81,10 @@ public final class FailoverObserver {
                 .findFirst();
     }
 
+    boolean isOverloaded(Instant now) {
+        return views.lag().isOverloaded(now);
+    }
+
     Optional<Outage> staleBecause(Instant now) {
         return views.staleBecause(now);
     }

@@ -8,6 +8,7 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.failover.BlockingReason;
 import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.Effect;
 import io.siterecovery.failover.core.failover.FailoverRequest;
@@ -16,6 +17,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Finished;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.Lag;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Hold;
 import io.siterecovery.failover.core.failover.Preflight;
@@ -61,6 +63,12 @@ public final class Failovers implements Capability {
     /** A held failover loses its proof when heartbeats stop, and that causes no event. */
     private static final Duration HELD_PROOF_AGE = Duration.ofSeconds(1);
 
+    /** Catching up is an event. This interval only serves to report the lag, and to bound it. */
+    private static final Duration WHILE_BEHIND = Duration.ofSeconds(5);
+
+    /** A fact that completes an overdue step is an event, but one of another group is not. */
+    private static final Duration OVERDUE_INTERVAL = Duration.ofMillis(250);
+
     private final TenantRuntime runtime;
     private final TenantView view;
     private final GroupViews views;
@@ -75,6 +83,7 @@ public final class Failovers implements Capability {
     private final FailoverEffectExecutor executor;
     private final ProgressReports progressReports;
     private final OpenFailovers open;
+    private final CatchUp catchUp;
     private final Decisions decisions;
     private final FailoverMemories memories = new FailoverMemories();
     private final Set<String> waitingForLimit = new LinkedHashSet<>();
@@ -100,6 +109,7 @@ public final class Failovers implements Capability {
         this.executor = new FailoverEffectExecutor(runtime, views, adapters, taintRemoval);
         this.progressReports = new ProgressReports(observer, runtime.tenant());
         this.open = new OpenFailovers(view, views, store, services.tenant().namespace());
+        this.catchUp = new CatchUp(services);
         this.decisions = services.decisions();
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         this.orphanedLocks =
@@ -121,7 +131,7 @@ public final class Failovers implements Capability {
             enqueueAll();
         } else {
             batch.groups().forEach(orphanedLocks::enqueue);
-            open.affectedBy(batch.groups(), batch.changes()).forEach(queue::enqueue);
+            open.affectedBy(batch.groups(), batch.changes(), runtime.now()).forEach(queue::enqueue);
             for (Change change : batch.changes()) {
                 if (change instanceof Change.Operation(var name, _)
                         && store.cached(name).isEmpty()) {
@@ -179,6 +189,12 @@ public final class Failovers implements Capability {
     }
 
     private boolean reconcileState(Stored stored, FailoverMemory memory) {
+        if (catchUp.readFactsEnd(stored, memory)) {
+            return true;
+        }
+        if (catchUp.awaitsFacts(stored, memory)) {
+            return false;
+        }
         return switch (stored.state()) {
             case Pending pending -> preflight(stored, pending, memory);
             case Active active -> step(stored, active, memory);
@@ -204,17 +220,28 @@ public final class Failovers implements Capability {
         return store.addFinalizer(stored.order().name(), stored.fact());
     }
 
-    private static Optional<Instant> requeueAt(Stored stored, FailoverMemory memory, Instant now) {
+    private Optional<Instant> requeueAt(Stored stored, FailoverMemory memory, Instant now) {
+
+        Lag lag = catchUp.lag(stored, memory, runtime.now());
+        if (lag.behind() && !(stored.state() instanceof Finished)) {
+            open.awaitHeartbeats(stored.order().name());
+            return Optional.of(
+                    runtime.now().plus(stored.order().hasHold() ? HELD_PROOF_AGE : WHILE_BEHIND));
+        }
+        if (catchUp.awaitsFacts(stored, memory)) {
+            return Optional.of(runtime.now().plus(OVERDUE_INTERVAL));
+        }
         Stream<Instant> times =
                 switch (stored.state()) {
                     case Pending pending ->
                             Stream.concat(
-                                    Stream.of(pending.requeueAt(now)), statusDue(memory, now));
+                                    Stream.of(lag.extend(pending).requeueAt(now)),
+                                    statusDue(memory, now));
                     case FailoverState.Proving proving when proving.held() ->
                             Stream.of(now.plus(HELD_PROOF_AGE));
                     case Active active ->
                             Stream.of(
-                                            Stream.of(active.deadline().plusMillis(1)),
+                                            Stream.of(lag.extend(active).deadline().plusMillis(1)),
                                             statusDue(memory, now),
                                             memory.nextFenceCheck(now).stream())
                                     .flatMap(Function.identity());
@@ -230,10 +257,17 @@ public final class Failovers implements Capability {
     private boolean preflight(Stored stored, Pending pending, FailoverMemory memory) {
         Instant now = runtime.now();
         steps.lookUpRequester(stored);
+        Lag lag = catchUp.lag(stored, memory, now);
+        if (lag.holds(pending, stored.order(), stored.limits(), now)) {
+            return awaitView(
+                    stored, pending, () -> Progress.waiting(BlockingReason.BEHIND), memory);
+        }
         Preflight.Observed observed = observer.preflight(stored, now);
-        FailoverState next = preflightRunner.evaluate(pending, stored, observed);
+        FailoverState next =
+                lag.evaluate(
+                        pending, extended -> preflightRunner.evaluate(extended, stored, observed));
         if (next instanceof Pending) {
-            view.awaitHeartbeats();
+            open.awaitHeartbeats(stored.order().name());
             if (stored.order().isReprotect()) {
                 reprotect(stored, observed);
             }
@@ -259,11 +293,24 @@ public final class Failovers implements Capability {
             urgency.during(
                     () -> {
                         steps.moveTo(stored, next, progress, memory);
-
                         return next;
                     });
+            if (next instanceof Active) {
+                catchUp.advanced(memory, now);
+            }
         }
         return true;
+    }
+
+    /** Waits until the view has caught up. A short wait is not worth a write for each failover. */
+    private boolean awaitView(
+            Stored stored, FailoverState same, Supplier<Progress> progress, FailoverMemory memory) {
+        Instant now = runtime.now();
+        open.awaitHeartbeats(stored.order().name());
+        if (view.lag().isOverloaded(now) && (same instanceof Pending || !needsFinalizer(stored))) {
+            memory.statusWriter.write(store, stored, same, progress, now);
+        }
+        return false;
     }
 
     /** Waits for the first stored status, which names the user who approved the repair. */
@@ -295,21 +342,40 @@ public final class Failovers implements Capability {
             memory.lookUpClient(() -> fieldManagers.of(stored.order().name(), stored.fact()));
         }
         Observation observed = observe(state, group, memory, stored.order());
+        Lag lag = catchUp.lag(stored, memory, observed.now());
+        Active extended = lag.extend(state);
+        if (lag.holds(state, observed)) {
+            return awaitView(
+                    stored,
+                    state,
+                    () -> progressReports.of(stored, extended, extended, group, observed, memory),
+                    memory);
+        }
         // A step that timed out on stale facts would report them as the cause.
         Decision decided =
                 observer.staleBecause(observed.now()).isPresent()
                         ? new Decision(state, List.of())
-                        : decisions.step(state, observed, runtime.tenant());
+                        : lag.decide(state, s -> decisions.step(s, observed, runtime.tenant()));
         Decision decision =
-                givesUpEarly(state, decided, observed) ? new Decision(state, List.of()) : decided;
+                givesUpEarly(extended, decided, observed)
+                        ? new Decision(state, List.of())
+                        : decided;
+        boolean stays = decision.next().equals(state);
         Supplier<Progress> progress =
-                () -> progressReports.of(stored, state, decision.next(), group, observed, memory);
-        if (!decision.next().equals(state)) {
-            advance(stored, decision.next(), progress, memory);
+                () ->
+                        progressReports.of(
+                                stored,
+                                extended,
+                                stays ? extended : decision.next(),
+                                group,
+                                observed,
+                                memory);
+        if (!stays) {
+            advance(stored, decision.next(), progress, memory, observed.now());
             return true;
         }
         if (decision.awaitsHeartbeats(observed)) {
-            view.awaitHeartbeats();
+            open.awaitHeartbeats(stored.order().name());
         }
         List<Future<?>> running = act(stored, group, decision.effects(), memory);
         leases.publish(state.plan(), group.ownership());
@@ -327,7 +393,11 @@ public final class Failovers implements Capability {
 
     /** Stores the next state. If another write to the Failover wins, the decision is made again. */
     private void advance(
-            Stored stored, FailoverState next, Supplier<Progress> progress, FailoverMemory memory) {
+            Stored stored,
+            FailoverState next,
+            Supplier<Progress> progress,
+            FailoverMemory memory,
+            Instant decidedAt) {
         if (memory.statusWriter.awaitInFlight()) {
             return;
         }
@@ -336,6 +406,7 @@ public final class Failovers implements Capability {
             return;
         }
         steps.moveTo(stored, next, progress.get(), memory);
+        catchUp.advanced(memory, decidedAt);
         memory.enter(next.step());
         if (next instanceof FailoverState.Proving proving && proving.held()) {
             enqueueWaiting();

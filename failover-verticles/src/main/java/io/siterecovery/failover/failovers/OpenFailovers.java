@@ -11,6 +11,7 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +30,8 @@ final class OpenFailovers {
 
     /** The names of open failovers, each with the group that it names. */
     private final Map<String, String> groups = new LinkedHashMap<>();
+
+    private final Set<String> awaitingHeartbeats = new LinkedHashSet<>();
 
     OpenFailovers(TenantView view, GroupViews views, FailoverStore store, String namespace) {
         this.view = view;
@@ -82,8 +85,14 @@ final class OpenFailovers {
         return all;
     }
 
+    /** Makes the next heartbeats affect this failover, once the view has caught up with them. */
+    void awaitHeartbeats(String name) {
+        awaitingHeartbeats.add(name);
+        view.awaitHeartbeats();
+    }
+
     /** Names of failovers that have changed, or whose group has changed. */
-    Set<String> affectedBy(Collection<GroupId> changed, Collection<Change> changes) {
+    Set<String> affectedBy(Collection<GroupId> changed, Collection<Change> changes, Instant now) {
         Set<String> concerned = new LinkedHashSet<>();
         for (GroupId group : changed) {
             views.ownership(group)
@@ -98,7 +107,13 @@ final class OpenFailovers {
                                 failover -> track(name, failover), () -> groups.remove(name));
             }
         }
-        boolean heartbeats = changes.contains(new Change.HeartbeatsReceived());
+        if (changes.contains(new Change.HeartbeatsReceived()) && !view.lag().isBehind(now)) {
+            awaitingHeartbeats.stream()
+                    .filter(groups::containsKey)
+                    .filter(name -> !isHeld(name))
+                    .forEach(concerned::add);
+            awaitingHeartbeats.clear();
+        }
         Set<String> names = changed.stream().map(GroupId::name).collect(Collectors.toSet());
         // A held failover gives way to an emergency failover of its group.
         Set<String> contested =
@@ -109,9 +124,7 @@ final class OpenFailovers {
                         .collect(Collectors.toSet());
         groups.forEach(
                 (name, group) -> {
-                    if ((heartbeats && !isHeld(name))
-                            || names.contains(group)
-                            || (contested.contains(group) && hasHold(name))) {
+                    if (names.contains(group) || (contested.contains(group) && hasHold(name))) {
                         concerned.add(name);
                     }
                 });

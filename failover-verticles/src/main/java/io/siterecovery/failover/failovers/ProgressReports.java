@@ -65,6 +65,9 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     }
 
     private String blocking(Active state, Observation observed) {
+        if (observer.isOverloaded(observed.now())) {
+            return BlockingReason.BEHIND;
+        }
         return observer.staleBecause(observed.now())
                 .map(BlockingReason::of)
                 .orElseGet(() -> BlockingReason.of(state, observed, tenant));

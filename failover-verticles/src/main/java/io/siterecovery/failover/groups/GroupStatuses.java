@@ -160,6 +160,9 @@ final class GroupStatuses {
         if (latest == null || now.isBefore(latest.due())) {
             return Optional.ofNullable(latest).map(DueStatus::due);
         }
+        if (views.lag().isBrieflyBehind(now)) {
+            return postpone(group, latest, now.plus(ALL_GROUPS_DELAY));
+        }
         boolean moves = views.isInOperation(group);
         Optional<Instant> listed =
                 startedAt.map(start -> start.plus(INITIAL_LIST_TIMEOUT)).filter(now::isBefore);
@@ -171,7 +174,9 @@ final class GroupStatuses {
         if (moves && now.isBefore(last)) {
             return postpone(group, latest, last);
         }
-        GroupDecision decision = decisions.of(views.observe(group, runtime.instanceId(), now));
+        // At a later time, unread heartbeats would show every agent as not reporting.
+        Instant known = views.lag().knownAt(now);
+        GroupDecision decision = decisions.of(views.observe(group, runtime.instanceId(), known));
         if (now.isBefore(last) && decision.isInProgress()) {
             return postpone(group, latest, last);
         }

@@ -24,6 +24,7 @@ final class RecentDecisions {
 
         boolean isOf(GroupObservation now) {
             return !now.now().isAfter(observed.now().plus(CACHE_TTL))
+                    && !now.now().isBefore(observed.now())
                     && now.at(observed.now()).equals(observed);
         }
     }

@@ -26,6 +26,7 @@ import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.ViewLag;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
@@ -94,6 +95,10 @@ public final class GroupViews {
     /** The diagnosis of each site; empty until anything is known of it. */
     public Map<ClusterId, Optional<Diagnosis>> diagnoses(Instant now) {
         return liveness.diagnoses(now);
+    }
+
+    public ViewLag lag() {
+        return view.lag();
     }
 
     /** When a diagnosis may change without a new fact. */

@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.diagnosis.HealthChecks.Api;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Modules;
 import io.siterecovery.failover.core.diagnosis.Outage;
+import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -41,8 +42,20 @@ public final class SiteLiveness {
         this.sites = List.copyOf(sites);
     }
 
-    /** The diagnosis of each site; empty until its API server was called. */
+    /**
+     * The diagnosis of each site; empty until its API server was called. While the view is behind,
+     * it describes the last moment that the view knows, so that unread heartbeats are not missed
+     * ones.
+     */
     public Map<ClusterId, Optional<Diagnosis>> diagnoses(Instant now) {
+        Map<ClusterId, Optional<Diagnosis>> all = diagnosesAt(view.lag().knownAt(now));
+        if (view.lag().isOverloaded(now)) {
+            all.replaceAll((_, site) -> site.map(d -> d.withWarning(OutageMessages.BEHIND)));
+        }
+        return all;
+    }
+
+    private Map<ClusterId, Optional<Diagnosis>> diagnosesAt(Instant now) {
         Map<ClusterId, Optional<Diagnosis>> all = new LinkedHashMap<>();
         for (ClusterId site : sites) {
             ClusterId other = other(site);
@@ -72,7 +85,7 @@ public final class SiteLiveness {
     public record ReportingAgent(ClusterId site, String node, String incarnation) {}
 
     public Set<ReportingAgent> reportingAgents(Instant now) {
-        return reporting(now).map(ValidReport::who).collect(Collectors.toSet());
+        return reporting(view.lag().knownAt(now)).map(ValidReport::who).collect(Collectors.toSet());
     }
 
     /** When the set of these agents may change without a new fact. */

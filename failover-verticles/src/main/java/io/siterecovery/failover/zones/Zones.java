@@ -28,6 +28,7 @@ import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneStatus;
@@ -77,6 +78,7 @@ public final class Zones implements Capability {
     private final Map<ClusterId, Instant> unknownSince = new HashMap<>();
     private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
     private boolean dirty;
+    private boolean awaitsView;
 
     public Zones(DeploymentServices services) {
         this.runtime = services.runtime();
@@ -105,6 +107,9 @@ public final class Zones implements Capability {
 
     @Override
     public void changed(ChangeBatch batch) {
+        if (awaitsView && batch.changes().contains(new Change.HeartbeatsReceived())) {
+            sites.enqueue();
+        }
         if (batch.everything()) {
             enqueueSites();
             usage.enqueue();
@@ -133,6 +138,10 @@ public final class Zones implements Capability {
     private Optional<Instant> diagnose() {
         Instant now = runtime.now();
         view.kafkaOutage(kafka.outage().map(o -> new Outage.Kafka(o.reason(), o.ended())));
+        awaitsView = view.lag().isBehind(now);
+        if (view.lag().isBrieflyBehind(now)) {
+            return Optional.of(Freshness.PROOF.until(now));
+        }
         Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
         Optional<Instant> later = deferUnconfirmed(diagnoses, now);
         boolean due = dirty || !diagnoses.equals(last);

@@ -26,6 +26,7 @@ final class BrokerProbe {
     private boolean probing;
     private long probedAt;
     private long failedAt;
+    private volatile boolean delivered;
 
     BrokerProbe(Supplier<Future<Void>> probe, LongSupplier nanos) {
         this.probe = probe;
@@ -37,11 +38,17 @@ final class BrokerProbe {
     synchronized Optional<KafkaOutage> outage() {
         if (!probing && nanos.getAsLong() - probedAt >= INTERVAL.toNanos()) {
             probing = true;
+            delivered = false;
             probe.get()
                     .timeout(DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
                     .onComplete(_ -> succeeded(), this::failed);
         }
         return outage;
+    }
+
+    /** The brokers have delivered records, so a probe that times out is only late itself. */
+    void delivered() {
+        delivered = true;
     }
 
     private synchronized void succeeded() {
@@ -53,6 +60,10 @@ final class BrokerProbe {
     }
 
     private synchronized void failed(Throwable cause) {
+        if (delivered && !(cause instanceof AuthenticationException)) {
+            succeeded();
+            return;
+        }
         probing = false;
         probedAt = nanos.getAsLong();
         failedAt = probedAt;

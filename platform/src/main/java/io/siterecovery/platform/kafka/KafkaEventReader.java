@@ -165,6 +165,9 @@ final class KafkaEventReader implements EventReader {
         if (result.succeeded()) {
             if (result.result() != null) {
                 result.result().records().forEach(this::read);
+                if (!result.result().isEmpty()) {
+                    writer.probe().delivered();
+                }
             }
         } else if (!(result.cause() instanceof WakeupException)) {
             failed(result.cause());

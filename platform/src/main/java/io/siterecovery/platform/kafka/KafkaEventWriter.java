@@ -114,6 +114,10 @@ final class KafkaEventWriter implements EventWriter {
         return onCallersContext(offsets.end(topic));
     }
 
+    BrokerProbe probe() {
+        return probe;
+    }
+
     @Override
     public Optional<KafkaOutage> outage() {
         return probe.outage();

@@ -52,6 +52,7 @@ sealed interface Job {
                             Successor.valueOf(parts[4]),
                             parts[5],
                             Boolean.parseBoolean(parts[6]));
+            case "lagging" -> new Lagging(LaggingRecovery.Late.valueOf(parts[1]), parts[2]);
             case "new" ->
                     new Fresh(
                             Integer.parseInt(parts[1]),
@@ -268,6 +269,27 @@ sealed interface Job {
         public Outcome run() {
             try {
                 return new NewGroups(groups, vms, Duration.ofMillis(taskMillis)).run();
+            } catch (RuntimeException e) {
+                return thrown(e);
+            }
+        }
+    }
+
+    /**
+     * A site is recovered while the control plane is behind.
+     *
+     * @param from when the lag begins
+     */
+    record Lagging(LaggingRecovery.Late late, String from) implements Job {
+        @Override
+        public String written() {
+            return "lagging %s %s".formatted(late, from);
+        }
+
+        @Override
+        public Outcome run() {
+            try {
+                return new LaggingRecovery(late, from).run();
             } catch (RuntimeException e) {
                 return thrown(e);
             }

@@ -254,6 +254,12 @@ public record Diagnosis(
         return String.join(", ", nodes.stream().sorted().toList());
     }
 
+    public Diagnosis withWarning(String warning) {
+        List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+        return new Diagnosis(
+                site, health, confirmed, since, reportedFrom, healthChecks, readError, outage, all);
+    }
+
     /** Whether the site is confirmed to be down. */
     public boolean isLost() {
         return confirmed && health == SiteHealth.SITE_DOWN;

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.messages.Message;
+import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import java.time.Instant;
@@ -28,6 +29,8 @@ import java.util.Optional;
  * its deadline had passed. Empty if the step needs no explanation.
  */
 public final class BlockingReason {
+
+    public static final String BEHIND = "waiting: " + OutageMessages.BEHIND;
 
     private static final int MAX_NAMES = 5;
 

@@ -35,7 +35,8 @@ public record Decision(FailoverState next, List<Effect> effects) {
         return readsAgents
                 || effects.stream().anyMatch(Effect.RequestDrbdActions.class::isInstance)
                 || !observed.taints().isEmpty()
-                || !observed.source().reachable()
+                // Once the target owns the group, it does not matter whether the source is lost.
+                || (!observed.source().reachable() && !(next instanceof StartingVms))
                 || !observed.target().reachable();
     }
 }

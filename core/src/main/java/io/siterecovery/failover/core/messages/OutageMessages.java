@@ -6,6 +6,8 @@ import io.siterecovery.failover.core.refusal.Reason;
 
 /** Messages for faults that keep the control plane from observing a site. */
 public final class OutageMessages {
+    public static final String BEHIND =
+            "the control plane is behind in reading the reports of node agents, so statuses are delayed and failovers are slower. Check the CPU of the control plane and of Kafka";
 
     static Message of(OutageCause cause) {
         return switch (cause) {

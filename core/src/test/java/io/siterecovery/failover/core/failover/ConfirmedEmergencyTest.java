@@ -143,6 +143,8 @@ class ConfirmedEmergencyTest extends FailoverScene {
 
         assertThat(confirmed.awaitsHeartbeats(world.observe())).isTrue();
         assertThat(planned.awaitsHeartbeats(world.observe())).isFalse();
+        world.source = SILENT;
+        assertThat(planned.awaitsHeartbeats(world.observe())).as("a lost source").isFalse();
     }
 
     private static FailoverPlan confirmed() {

@@ -45,6 +45,7 @@ public final class TenantView {
     private final Map<CollectionKey, Set<String>> heldVms = new HashMap<>();
     private final Consumer<Change> changed;
     private final NetworkFacts network;
+    private final ViewLag lag;
     private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
     private boolean heartbeatsAwaited;
     private long version;
@@ -57,6 +58,11 @@ public final class TenantView {
     public TenantView(Consumer<Change> changed) {
         this.changed = changed;
         this.network = new NetworkFacts(() -> version++, changed);
+        this.lag = new ViewLag(() -> changed.accept(new Change.HeartbeatsReceived()));
+    }
+
+    public ViewLag lag() {
+        return lag;
     }
 
     public NetworkFacts network() {

@@ -95,6 +95,10 @@ final class TopicReader {
             position -= random.between(1, 3);
         }
         while (position < topic.end() && !closed) {
+            if (!topic.isReadable(position, process.agenda().now())) {
+                wake(100 * EventQueue.MILLI, this::read);
+                return;
+            }
             handler.accept(topic.at(position++));
         }
         if (!saidSo && position >= wanted) {

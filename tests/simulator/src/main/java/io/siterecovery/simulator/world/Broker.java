@@ -3,6 +3,8 @@ package io.siterecovery.simulator.world;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,8 @@ public final class Broker {
         private final List<ReceivedEvent> records = new ArrayList<>();
         private final Map<String, ReceivedEvent> latest = new TreeMap<>();
         private final List<Runnable> waiting = new ArrayList<>();
+
+        private long readDelay;
 
         private Topic(String name) {
             this.name = name;
@@ -41,6 +45,17 @@ public final class Broker {
             return latest.values().stream()
                     .filter(r -> r.data() != null)
                     .sorted((a, b) -> Long.compare(a.offset(), b.offset()));
+        }
+
+        /**
+         * Lets the control plane read each record only after this time, as an overloaded one does.
+         */
+        public void delayReaders(long micros) {
+            readDelay = micros;
+        }
+
+        public boolean isReadable(long offset, Instant now) {
+            return !at(offset).appendedAt().plus(readDelay, ChronoUnit.MICROS).isAfter(now);
         }
 
         public void whenAppended(Runnable waiter) {

@@ -1,0 +1,140 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.failover.core.failover.FailoverState.Active;
+import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
+import io.siterecovery.failover.core.failover.FailoverState.Closing;
+import io.siterecovery.failover.core.failover.FailoverState.Finished;
+import io.siterecovery.failover.core.failover.FailoverState.Granting;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.FailoverState.Proving;
+import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
+import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
+import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
+import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Keeps the control plane's own lag from failing a failover. A timeout measures the sites, so its
+ * clock stops while the control plane is behind. No proof is relaxed: old reports still count for
+ * nothing, and a step that needs reports waits for current ones.
+ *
+ * @param behind a node agent's last heartbeat has expired, and a later one may be waiting unread
+ * @param lost how long the control plane has been behind since the step's deadline was set
+ */
+public record Lag(boolean behind, Duration lost) {
+
+    /** Decides a step with its extended deadline. The extension alone is not worth a write. */
+    public Decision decide(Active stored, Function<Active, Decision> step) {
+        Active extended = extend(stored);
+        Decision decision = step.apply(extended);
+        return decision.next().equals(extended)
+                ? new Decision(stored, decision.effects())
+                : decision;
+    }
+
+    /** Decides a request with its extended deadline. */
+    public FailoverState evaluate(Pending stored, Function<Pending, FailoverState> preflight) {
+        Pending extended = extend(stored);
+        FailoverState next = preflight.apply(extended);
+        return next.equals(extended) ? stored : next;
+    }
+
+    /**
+     * Whether the step waits for the control plane to catch up. It would otherwise take unread
+     * heartbeats for silence: at the target that fails it, and at the source it hides a writer.
+     */
+    public boolean holds(Active state, Observation observed) {
+        boolean verifies =
+                switch (state) {
+                    case Proving _, AwaitingOperator _, Granting _ -> true;
+                    case Closing _, StoppingVms _, RemovingTaints _, StartingVms _, RollingBack _ ->
+                            false;
+                };
+        return behind
+                && verifies
+                && !observed.cancelled()
+                && observed.hold() != Observation.Hold.PREEMPTED
+                && mayWait(state, observed.now());
+    }
+
+    /**
+     * Whether preflight waits for the control plane to catch up. A request still expires, because
+     * its confirmation describes the time when it was given. A queued one has to renew its
+     * deadline.
+     */
+    public boolean holds(Pending pending, FailoverRequest request, Limits limits, Instant now) {
+        return behind
+                && !request.isCancelled()
+                && (pending.queued()
+                        ? now.isBefore(pending.deadline())
+                        : mayWait(request, limits, now));
+    }
+
+    /**
+     * The extended deadline if it has passed, unless the step may no longer wait for late facts.
+     */
+    public Optional<Instant> missedDeadline(
+            FailoverState state, FailoverRequest request, Limits limits, Instant now) {
+        Optional<Instant> deadline =
+                switch (state) {
+                    case Pending pending when !pending.queued() && mayWait(request, limits, now) ->
+                            Optional.of(extend(pending).deadline());
+                    case Active active when mayWait(active, now) ->
+                            Optional.of(extend(active).deadline());
+                    case Pending _, Active _, Finished _ -> Optional.empty();
+                };
+        return deadline.filter(at -> now.isAfter(at) && !request.isCancelled());
+    }
+
+    private static boolean mayWait(FailoverRequest request, Limits limits, Instant now) {
+        return !now.isAfter(request.requestedAt().plus(limits.failover()));
+    }
+
+    private static boolean mayWait(Active state, Instant now) {
+        return !now.isAfter(state.deadline().plus(maxExtension(state.plan())));
+    }
+
+    /** A queued request renews its own deadline. */
+    public Pending extend(Pending pending) {
+        return pending.queued() ? pending : new Pending(pending.deadline().plus(lost));
+    }
+
+    public Active extend(Active state) {
+        if (lost.isZero()) {
+            return state;
+        }
+        Duration max = maxExtension(state.plan());
+        Duration by = lost.compareTo(max) < 0 ? lost : max;
+        Instant later = state.deadline().plus(by);
+        return switch (state) {
+            case Closing(var plan, _) -> new Closing(plan, later);
+            case StoppingVms(var plan, _) -> new StoppingVms(plan, later);
+            // A hold waits for a person, and ends at a fixed time.
+            case Proving s when s.held() -> s;
+            case Proving(var plan, var from, var held, _) -> new Proving(plan, from, held, later);
+            case AwaitingOperator(var plan, var from, var commands, _) ->
+                    new AwaitingOperator(plan, from, commands, later);
+            case Granting(var plan, var from, var rule, var overridden, _) ->
+                    new Granting(plan, from, rule, overridden, later);
+            case RemovingTaints(var plan, var work) -> new RemovingTaints(plan, extend(work, by));
+            case StartingVms(var plan, var work, var waiting, _) ->
+                    new StartingVms(plan, work.map(w -> extend(w, by)), waiting, later);
+            case RollingBack(var plan, var why, var waiting, _) ->
+                    new RollingBack(plan, why, waiting, later);
+        };
+    }
+
+    private static TaintRemovalPlan extend(TaintRemovalPlan work, Duration by) {
+        return new TaintRemovalPlan(
+                work.until().plus(by), work.removed(), work.despite(), work.waitsFor());
+    }
+
+    /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
+    private static Duration maxExtension(FailoverPlan plan) {
+        return plan.isEmergency() ? plan.limits().operator() : plan.limits().failover();
+    }
+}
