@@ -166,8 +166,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
         }
         boolean confirms = size(Kind.NEEDS_CONFIRMATION) > 0;
         if (confirms && terminal.interactive()) {
-            terminal.warning(
-                    "If these VMs are still running at the source site, both sites will write to their disks and the data will diverge.");
+            SourceConfirmation.warn(terminal);
         }
         String action =
                 "%s %s %s %s?"
@@ -176,7 +175,8 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                                 count(vms + size(Kind.IN_PROGRESS), "VM"),
                                 route.emergency() ? "on" : "to",
                                 target());
-        if (question.test(confirms ? "Confirm that " + confirmation() + ". " + action : action)) {
+        if (question.test(
+                confirms ? SourceConfirmation.question(confirmation(), action) : action)) {
             return Optional.of(new Consent(confirms || options.force, false));
         }
         if (terminal.interactive()) {

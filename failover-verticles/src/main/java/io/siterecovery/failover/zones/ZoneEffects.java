@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.FailoverSpec;
@@ -134,6 +135,40 @@ public final class ZoneEffects {
                                                 && f.reason() == Reason.ALREADY_EXISTS
                                         ? Future.succeededFuture()
                                         : Future.failedFuture(e));
+    }
+
+    /**
+     * Creates an automatic site recovery. Another instance may have created it, under the same
+     * name.
+     */
+    Future<?> createRun(RunEffect.CreateRun run) {
+        return ResponseFacts.storeResponse(
+                        view,
+                        key(ResourceKind.RECOVERY_RUN, run.name()),
+                        SignedRequests.create(
+                                ports.quorum(),
+                                ResourceKind.RECOVERY_RUN,
+                                ports.tenant().namespace(),
+                                run.name(),
+                                run.annotations(),
+                                Map.of("spec", ResourceJson.write(run.spec()))))
+                .<Void>mapEmpty()
+                .recover(
+                        e ->
+                                e instanceof KubernetesFailure f
+                                                && f.reason() == Reason.ALREADY_EXISTS
+                                        ? Future.succeededFuture()
+                                        : Future.failedFuture(e));
+    }
+
+    Future<?> makeUnattended(String run, String uid) {
+        JsonPatch patch =
+                JsonPatch.create().test("/metadata/uid", uid).add("/spec/unattended", true);
+        return ResponseFacts.storeResponse(
+                view,
+                key(ResourceKind.RECOVERY_RUN, run),
+                ports.quorum()
+                        .patch(ResourceKind.RECOVERY_RUN, ports.tenant().namespace(), run, patch));
     }
 
     /** Deletes a refused automatic Failover, because the next one has the same name. */

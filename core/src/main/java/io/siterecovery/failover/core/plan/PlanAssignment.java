@@ -1,7 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
@@ -11,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -54,10 +52,6 @@ public final class PlanAssignment {
                                                 group ->
                                                         planOfGroup.putIfAbsent(
                                                                 group, plan.getKey())));
-    }
-
-    public Optional<String> planOf(GroupId group) {
-        return Optional.ofNullable(planOfGroup.get(group.toString()));
     }
 
     /** What a preview shows of a plan. It has no stages if no group follows it. */

@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
 import io.siterecovery.model.ResourceJson;
@@ -17,8 +16,7 @@ class PlanAssignmentTest extends RunScene {
     @Test
     void a_group_follows_its_largest_plan_and_then_the_first_by_name() {
         PlanAssignment all = assign(Map.of("a", DATA + "}", "z", stages, "m", stages));
-        assertThat(all.planOf(GroupId.parse(DB))).contains("m");
-        assertThat(all.planOf(GroupId.parse("stranger/web"))).isEmpty();
+        assertThat(all.describe("z").stages()).isEmpty();
         assertThat(all.describe("m").stages())
                 .containsExactly(
                         new SiteRecovery.Stage("data", List.of(DB)),

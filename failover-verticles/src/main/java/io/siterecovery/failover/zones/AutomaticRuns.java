@@ -1,7 +1,9 @@
-package io.siterecovery.failover.plans;
+package io.siterecovery.failover.zones;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
@@ -9,7 +11,6 @@ import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.AutomaticRun;
-import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.request.RequestPolicy;
@@ -24,47 +25,47 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Fails over automatically the groups that follow a plan: one reconcile for all groups of a plan.
  */
-public final class AutomaticRuns {
+final class AutomaticRuns {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticRuns.class);
     private static final ResourceKind RUN = ResourceKind.RECOVERY_RUN;
 
-    /** All groups of a lost site become due together, and share one assignment. */
-    private static final Duration ASSIGNMENT_TTL = Duration.ofSeconds(1);
+    private static final Set<KubernetesFailure.Reason> REFUSALS =
+            Set.of(
+                    KubernetesFailure.Reason.FORBIDDEN,
+                    KubernetesFailure.Reason.INVALID,
+                    KubernetesFailure.Reason.NOT_FOUND);
 
     private final DeploymentServices services;
-    private final PlanObjects objects;
-    private final RunObserver observer;
+    private final ZoneEffects effects;
     private final Supplier<Duration> delay;
     private final Function<GroupId, Result> response;
     private final BiConsumer<GroupId, Result.StartFailover> startAlone;
     private final ReconcileQueue<String> queue;
-    private @Nullable PlanAssignment assignment;
-    private Instant assignedAt = Instant.MIN;
 
     /**
      * @param delay minimum time between the loss of a site and its automatic failover
      * @param response evaluates a group
      * @param startAlone fails a group over without its plan
      */
-    public AutomaticRuns(
+    AutomaticRuns(
             DeploymentServices services,
             Supplier<Duration> delay,
             Function<GroupId, Result> response,
             BiConsumer<GroupId, Result.StartFailover> startAlone) {
         this.services = services;
-        this.objects = new PlanObjects(services);
-        this.observer = new RunObserver(services, objects);
+        this.effects = new ZoneEffects(services.ports(), services.view());
         this.delay = delay;
         this.response = response;
         this.startAlone = startAlone;
@@ -72,30 +73,52 @@ public final class AutomaticRuns {
     }
 
     /** Takes a group that is due, and returns true, if it follows a plan. */
-    public boolean takes(GroupId group) {
-        Optional<String> plan = assignment().planOf(group);
+    boolean takes(GroupId group) {
+        Optional<String> plan = Optional.ofNullable(assignment().get(group));
         plan.ifPresent(queue::enqueue);
         return plan.isPresent();
     }
 
-    public void close() {
+    void close() {
         queue.close();
     }
 
-    private PlanAssignment assignment() {
-        Instant now = services.runtime().now();
-        if (assignment == null || now.isAfter(assignedAt.plus(ASSIGNMENT_TTL))) {
-            assignment = observer.assignment(observer.inventory(now));
-            assignedAt = now;
-        }
-        return assignment;
+    /** The plan of each group, from the plans' status, which is what a preview shows. */
+    private Map<GroupId, String> assignment() {
+        Map<GroupId, String> plans = new HashMap<>();
+        stored(ResourceKind.RECOVERY_PLAN)
+                .forEach(
+                        (name, plan) ->
+                                plan.status()
+                                        .at("/siteRecovery/stages")
+                                        .valueStream()
+                                        .flatMap(stage -> stage.path("groups").valueStream())
+                                        .forEach(
+                                                group ->
+                                                        plans.putIfAbsent(
+                                                                GroupId.parse(group.asText()),
+                                                                name)));
+        return plans;
+    }
+
+    private Map<String, CustomResourceFact> stored(ResourceKind kind) {
+        Map<String, CustomResourceFact> all = new TreeMap<>();
+        services.view()
+                .list(FactKey.QUORUM, kind, services.tenant().namespace())
+                .forEach(
+                        (name, fact) -> {
+                            if (fact instanceof CustomResourceFact object) {
+                                all.put(name, object);
+                            }
+                        });
+        return all;
     }
 
     private Optional<Instant> reconcile(String plan) {
-        PlanAssignment assigned = assignment();
+        Map<GroupId, String> assigned = assignment();
         Map<GroupId, Result> groups = new HashMap<>();
         services.views().groups().stream()
-                .filter(group -> assigned.planOf(group).filter(plan::equals).isPresent())
+                .filter(group -> plan.equals(assigned.get(group)))
                 .forEach(group -> groups.put(group, response.apply(group)));
         Instant now = services.runtime().now();
         Optional<Instant> lostSince =
@@ -119,11 +142,11 @@ public final class AutomaticRuns {
         Collection<GroupId> alone = decision.alone();
         try {
             for (Run run : decision.unattend()) {
-                await(objects.set(RUN, run.name(), run.meta().uid(), "unattended", true));
+                await(effects.makeUnattended(run.name(), run.meta().uid()));
             }
             decision.create().ifPresent(run -> create(plan, run));
         } catch (KubernetesFailure failure) {
-            if (!RunEffects.isRefusal(failure)) {
+            if (!REFUSALS.contains(failure.reason())) {
                 throw failure;
             }
             LOG.atWarn()
@@ -142,20 +165,17 @@ public final class AutomaticRuns {
     }
 
     private void create(String plan, RunEffect.CreateRun run) {
-        // The view may lack a run that another instance has just created.
-        if (objects.read(RUN, run.name()).isEmpty()) {
-            LOG.atWarn()
-                    .addKeyValue("tenant", services.tenant().name())
-                    .addKeyValue("plan", plan)
-                    .addKeyValue("run", run.name())
-                    .addKeyValue("reason", run.spec().reason())
-                    .log("starting automatic failover");
-            await(objects.create(RUN, run.name(), run.spec(), run.annotations()));
-        }
+        LOG.atWarn()
+                .addKeyValue("tenant", services.tenant().name())
+                .addKeyValue("plan", plan)
+                .addKeyValue("run", run.name())
+                .addKeyValue("reason", run.spec().reason())
+                .log("starting automatic failover");
+        await(effects.createRun(run));
     }
 
     private List<Run> runs() {
-        return objects.cached(RUN).entrySet().stream()
+        return stored(RUN).entrySet().stream()
                 .filter(
                         run ->
                                 !RequestPolicy.hasEnded(run.getValue())
