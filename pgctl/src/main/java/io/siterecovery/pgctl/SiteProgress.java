@@ -71,7 +71,7 @@ final class SiteProgress {
                             .filter(
                                     plan ->
                                             plan.basis() instanceof Basis.InRun(var in)
-                                                    && in == run)
+                                                    && in.equals(run))
                             .toList();
             tasks.add(() -> resume(run, own));
         }

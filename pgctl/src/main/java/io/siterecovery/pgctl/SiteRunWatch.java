@@ -182,7 +182,7 @@ final class SiteRunWatch {
         if (isWaiting(plan)) {
             ask(title, plan);
         } else if (plan.hasEnded()
-                && (status.result() != RecoveryRunStatus.Result.REFUSED || plan == run)
+                && (status.result() != RecoveryRunStatus.Result.REFUSED || plan.equals(run))
                 && isNew(plan.name())) {
             String text = title + ": " + RunAdvice.forPgctl(String.valueOf(status.message()));
             if (status.phase() == Phase.FAILED) {
