@@ -12,7 +12,6 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
-import io.siterecovery.failover.testfailovers.KeptTests;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;

@@ -24,7 +24,6 @@ import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.testfailovers.KeptTests;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.RecoveryPlanSpec;

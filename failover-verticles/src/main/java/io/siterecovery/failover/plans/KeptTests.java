@@ -1,28 +1,40 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.plans;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.testfailover.CopyNames;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
+import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Finds the test VMs that a failover of their group would remove. */
-public final class KeptTests {
+final class KeptTests {
+
+    private static final ResourceKind KIND = ResourceKind.TEST_FAILOVER;
 
     /** By {@code <namespace>/<name>} of the group, each as "namespace N on CLUSTER". */
-    public static Map<String, List<String>> places(DeploymentServices services) {
-        TestStore store = new TestStore(services.ports(), services.view());
+    static Map<String, List<String>> places(DeploymentServices services) {
+        TenantView view = services.view();
         Map<String, List<String>> places = new HashMap<>();
-        for (TestId id : store.all()) {
-            CustomResourceFact test = store.cached(id).filter(KeptTests::hasCopies).orElse(null);
-            String group = test == null ? "" : test.status().path("group").asText();
-            // An object in one namespace must not speak for a group in another.
-            if (test != null && (id.isOnQuorum() || group.startsWith(id.namespace() + "/"))) {
-                places.computeIfAbsent(group, _ -> new ArrayList<>()).add(place(test));
+        for (String cluster :
+                List.of(services.tenant().primary(), services.tenant().dr(), FactKey.QUORUM)) {
+            for (String namespace : view.namespaces(cluster, KIND)) {
+                for (ClusterFact fact : view.list(cluster, KIND, namespace).values()) {
+                    if (fact instanceof CustomResourceFact test && hasCopies(test)) {
+                        String group = test.status().path("group").asText();
+                        // An object in one namespace must not speak for a group in another.
+                        if (cluster.equals(FactKey.QUORUM) || group.startsWith(namespace + "/")) {
+                            places.computeIfAbsent(group, _ -> new ArrayList<>()).add(place(test));
+                        }
+                    }
+                }
             }
         }
         places.values().forEach(list -> list.sort(null));
