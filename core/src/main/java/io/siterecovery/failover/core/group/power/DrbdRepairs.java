@@ -76,6 +76,11 @@ public final class DrbdRepairs {
         return ownership.owner() instanceof Owner.Moving && !repair.dropsLink();
     }
 
+    /** Releases of the former site's Primaries, whose halted guests wait for suspended writes. */
+    public List<DrbdCommand> frozenSources() {
+        return observed.ownership().map(o -> frozenSources(o.ownership())).orElse(List.of());
+    }
+
     private List<DrbdCommand> frozenSources(Ownership ownership) {
         return observed.sites().stream()
                 .map(Site::cluster)

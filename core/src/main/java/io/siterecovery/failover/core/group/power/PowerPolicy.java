@@ -116,9 +116,9 @@ public final class PowerPolicy {
                                         .isEmpty());
     }
 
-    /** The VMs at a site that are waiting because of the boot order. */
+    /** The VMs at a site that are waiting to start or stop. */
     public static WaitingVms waiting(GroupObservation observed, Site site) {
-        if (observed.bootOrder().isFlat() || observed.frozenBy().isPresent()) {
+        if (observed.frozenBy().isPresent()) {
             return WaitingVms.NONE;
         }
         PowerPolicy policy = new PowerPolicy(observed);

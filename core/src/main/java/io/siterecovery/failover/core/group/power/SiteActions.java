@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.proof.RemoteWriters;
 import io.siterecovery.model.BootOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,11 +228,22 @@ final class SiteActions {
         return rests && mark.epoch() + 1 < now.epoch();
     }
 
-    /**
-     * The VMs that are waiting because of the boot order. In an emergency and at the standby site,
-     * all VMs stop at once, because safety takes precedence.
-     */
+    /** The VMs that are waiting because of the boot order, or for their old guests to stop. */
     WaitingVms waiting(Site site, PowerAction wish) {
+        WaitingVms inOrder = waitingInOrder(site, wish);
+        return wish == PowerAction.RUN
+                ? inOrder.andFor(
+                        RemoteWriters.seenFrom(
+                                site.cluster(), observed.replication(), observed.now()),
+                        site)
+                : inOrder;
+    }
+
+    /**
+     * In an emergency and at the standby site, all VMs stop at once, because safety takes
+     * precedence.
+     */
+    private WaitingVms waitingInOrder(Site site, PowerAction wish) {
         BootOrder order = observed.bootOrder();
         if (order.isFlat()) {
             return WaitingVms.NONE;

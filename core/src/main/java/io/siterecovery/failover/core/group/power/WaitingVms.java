@@ -10,10 +10,11 @@ import io.siterecovery.model.BootOrder;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * VMs at one site that are waiting to start or stop because of the boot order.
+ * VMs at one site that are waiting to start or stop, usually because of the boot order.
  *
  * @param turns for each waiting VM, the VMs it is waiting for
  */
@@ -37,6 +38,22 @@ public record WaitingVms(Map<String, Set<String>> turns) {
         return of(
                 order.waitingToStop(vm -> !up.contains(vm)),
                 all(site, m -> m.vm().isPresent() && !m.halted()));
+    }
+
+    /**
+     * @param writers for each VM, the nodes of the other site that still write to its disks
+     */
+    WaitingVms andFor(Map<String, Set<String>> writers, Site site) {
+        if (writers.isEmpty()) {
+            return this;
+        }
+        Map<String, Set<String>> more = new TreeMap<>(turns);
+        writers.forEach(
+                (vm, nodes) ->
+                        more.put(
+                                vm,
+                                Set.of("the guest on " + String.join(", ", nodes) + " to stop")));
+        return of(more, all(site, PowerSwitch::isOff));
     }
 
     private static WaitingVms of(Map<String, Set<String>> turns, Set<String> concerned) {

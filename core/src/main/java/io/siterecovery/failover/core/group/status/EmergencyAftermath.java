@@ -120,7 +120,11 @@ final class EmergencyAftermath {
                 repair.diverged().isEmpty()
                         ? Commands.reprotect(observed.group())
                         : Commands.reprotectDiscarding(observed.group());
-        String step = step(reprotect, repair.commands());
+        // DRBD does not reconnect a former Primary while its guest's writes are suspended.
+        Stream<DrbdCommand> releases =
+                new DrbdRepairs(observed)
+                        .frozenSources().stream().filter(command -> !command.agentCanRun());
+        String step = step(reprotect, Stream.concat(releases, repair.commands().stream()).toList());
         if (repair.isUndecided()) {
             return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
                     .formatted(active, step);
