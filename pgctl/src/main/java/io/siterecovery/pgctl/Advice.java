@@ -38,16 +38,22 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
         }
     }
 
-    /** All findings, the most urgent kind first. */
+    /** The findings of a user who cannot read plans and runs. */
     static List<Advice> of(Overview overview) {
+        return of(overview, new SiteCatalog(overview));
+    }
+
+    /** All findings, the most urgent kind first. */
+    static List<Advice> of(Overview overview, SiteCatalog catalog) {
         List<Advisor> advisors =
                 List.of(
-                        new SiteAdvice(),
+                        new SiteAdvice(catalog),
                         new OutageAdvice(),
+                        new OpenRunAdvice(catalog),
                         new RunningFailoverAdvice(),
                         new GroupAdvice(),
                         new ReplacementAdvice(),
-                        new FailbackAdvice(),
+                        new FailbackAdvice(catalog),
                         new ProtectionAdvice());
         List<Advice> all = new ArrayList<>();
         advisors.forEach(advisor -> all.addAll(advisor.advise(overview)));

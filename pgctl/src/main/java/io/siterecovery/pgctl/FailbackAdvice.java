@@ -5,7 +5,7 @@ import static io.siterecovery.pgctl.StatusCommand.count;
 import java.util.List;
 
 /** Reports groups that are failed over, and the command that fails them back. */
-final class FailbackAdvice implements Advisor {
+record FailbackAdvice(SiteCatalog catalog) implements Advisor {
 
     @Override
     public List<Advice> advise(Overview overview) {
@@ -29,6 +29,7 @@ final class FailbackAdvice implements Advisor {
         boolean works =
                 overview.allReachable()
                         && overview.canFailOver()
+                        && catalog.openRuns().isEmpty()
                         && overview.lostSite().isEmpty()
                         && away.stream().noneMatch(Group::hasDiverged)
                         && away.stream().anyMatch(group -> group.isReady() || group.isResyncing());

@@ -124,6 +124,7 @@ final class PlanCommand implements Callable<Integer> {
     int watch(
             @Parameters(paramLabel = "RUN", description = RUN) String run,
             @Mixin RunMonitor monitor,
+            @Mixin IgnoredConsent ignored,
             @Mixin PlanOptions options) {
         return monitor.follow(options.run(run), options.clusters);
     }

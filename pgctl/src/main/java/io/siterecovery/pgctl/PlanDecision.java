@@ -43,6 +43,8 @@ final class PlanDecision {
             description = "Reason to record in the report.")
     private @Nullable String reason;
 
+    @Mixin final IgnoredConsent ignored = new IgnoredConsent();
+
     @Mixin private final PlanOptions options = new PlanOptions();
 
     /** Returns the exit code. */

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import static io.siterecovery.pgctl.StatusCommand.count;
 
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.ArrayList;
@@ -11,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reports clusters that are lost or unhealthy, and the command that recovers a lost site. */
-final class SiteAdvice implements Advisor {
+record SiteAdvice(SiteCatalog catalog) implements Advisor {
 
     @Override
     public List<Advice> advise(Overview overview) {
@@ -43,7 +45,7 @@ final class SiteAdvice implements Advisor {
                 .toList();
     }
 
-    private static Optional<Advice> of(Overview overview, ClusterReply reply) {
+    private Optional<Advice> of(Overview overview, ClusterReply reply) {
         Site site = reply.site();
         if (overview.isLost(reply)) {
             return Optional.of(site.hasWorkloads() ? lost(overview, reply) : quorumLost(reply));
@@ -73,7 +75,7 @@ final class SiteAdvice implements Advisor {
                 .then("If it is lost", "pgctl explain quorum");
     }
 
-    private static Advice lost(Overview overview, ClusterReply reply) {
+    private Advice lost(Overview overview, ClusterReply reply) {
         Site site = reply.site();
         String down =
                 overview.siteStatus(site)
@@ -94,13 +96,47 @@ final class SiteAdvice implements Advisor {
         Advice advice =
                 Advice.error(
                         "SiteDown",
-                        "%s\nNot recovered: %s in %s: %s"
+                        "%s\nNot recovered: %s in %s: %s%s"
                                 .formatted(
                                         down,
                                         count(vms, "VM"),
                                         count(stranded.size(), "group"),
-                                        Advice.names(stranded, Group::id)));
-        return overview.canFailOver() ? withRecovery(advice, overview, site, stranded) : advice;
+                                        Advice.names(stranded, Group::id),
+                                        plans(stranded)));
+        // The run's own finding gives the next step for the groups that it is waiting with.
+        Route route = new Route.From(site.name(), null, true);
+        List<Group> remaining =
+                stranded.stream()
+                        .filter(
+                                group ->
+                                        catalog.runOf(group, route)
+                                                .filter(
+                                                        run ->
+                                                                run.status().phase()
+                                                                        == Phase.WAITING)
+                                                .isEmpty())
+                        .toList();
+        return overview.canFailOver() ? withRecovery(advice, overview, site, remaining) : advice;
+    }
+
+    private String plans(List<Group> stranded) {
+        Map<String, List<Group>> byPlan = new LinkedHashMap<>();
+        for (Group group : stranded) {
+            catalog.plan(group)
+                    .ifPresent(
+                            plan ->
+                                    byPlan.computeIfAbsent(plan.name(), _ -> new ArrayList<>())
+                                            .add(group));
+        }
+        return byPlan.entrySet().stream()
+                .limit(Advice.MAX_NAMED)
+                .map(
+                        plan ->
+                                "\nPlan %s recovers %s"
+                                        .formatted(
+                                                plan.getKey(),
+                                                Advice.names(plan.getValue(), Group::id)))
+                .collect(Collectors.joining());
     }
 
     /** The command asks for a confirmation unless every group is known to recover without it. */

@@ -41,7 +41,13 @@ final class StatusCommand implements Callable<Integer> {
         Terminal terminal = clusters.terminal();
         clusters.useShortTimeout();
         Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
-        StatusReport report = new StatusReport(overview, Advice.of(overview), clusters::scoped);
+        StatusReport report =
+                new StatusReport(
+                        overview,
+                        Advice.of(
+                                overview,
+                                SiteCatalog.read(overview, new FailoverOptions(clusters))),
+                        clusters::scoped);
         if (form.raw()) {
             terminal.document(form.of(List.of(report.json()), true));
         } else {

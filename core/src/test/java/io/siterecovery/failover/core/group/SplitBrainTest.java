@@ -68,6 +68,16 @@ class SplitBrainTest extends GroupScene {
     }
 
     @Test
+    void without_agent_actions_a_suspended_former_primary_is_released_first() {
+        returned.actions = AgentActions.MANUAL;
+        returned.role = Role.PRIMARY;
+        returned.open = true;
+        returned.suspended = "quorum";
+        assertThat(shown("Reprotecting").message())
+                .containsSubsequence("on n1: drbdadm secondary --force pvc-1", "--discard-my-data");
+    }
+
+    @Test
     void standalone_without_diverged_uuids_is_no_split_brain_and_nothing_is_to_be_discarded() {
         returned.to("n2").generation = WROTE_NOTHING;
         returned.actions = AgentActions.MANUAL;
