@@ -342,7 +342,7 @@ spec:
                     - time
                     - inSync
                   measurement:
-                    description: "Measurement of an Unknown loss when the source returns. Pending: its replicas have not all returned. Measured: verdict and bytes are the result. InFlightOnly: only writes in flight were lost, and DRBD cannot count those. Missed: the replicas were overwritten before they could be measured."
+                    description: "Measurement of an Unknown loss when the source returns. Pending: its replicas have not all returned. Measured: the other fields are the result. InFlightOnly: only writes in flight were lost, and DRBD cannot count those. Missed: the replicas reconnected before they could be measured."
                     type: string
                     enum:
                     - Pending

@@ -56,11 +56,12 @@ function details(measured: number, since: string | undefined, today: number): st
   return parts.length ? ` (${parts.join(', ')})` : '';
 }
 
-function amount({ verdict, bytes, countedBytes, measurement }: Loss): string | undefined {
+function amount({ verdict, bytes, countedBytes, lastContact, measurement }: Loss): string | undefined {
   if (verdict === 'NoLoss') return 'none';
   if (measurement === 'InFlightOnly') return 'only the writes in flight';
   if (verdict === 'Lossy' && bytes !== undefined) return `at most ${size(bytes)}`;
-  return countedBytes ? `at least ${size(countedBytes)}` : undefined;
+  if (!countedBytes) return undefined;
+  return lastContact ? `at least ${size(countedBytes)}` : `about ${size(countedBytes)}, possibly more`;
 }
 
 const span = (since: string, { time }: LastContact) => durationText((Date.parse(time) - Date.parse(since)) / 1000);
@@ -100,7 +101,8 @@ export function lossText({ loss, requestedAt, vms }: Outcome): string {
     ? ' for the VMs that fail over'
     : '';
   if (!loss) return 'unknown';
-  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? ' (measured after the site returned)' : ''}`;
+  const measured = loss.lastContact ? ' (measured after the site returned)' : ' (measured at the source)';
+  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}`;
 }
 
 const asLoss = ({ bytes, since, lastContact }: Risk): Loss => ({

@@ -59,7 +59,11 @@ public final class DataLossText {
         }
         String scope = partial ? " for the VMs that fail over" : "";
         return statement(loss, today, scope)
-                + (loss.measuredAt() == null ? "" : " (measured after the site returned)");
+                + (loss.measuredAt() == null
+                        ? ""
+                        : loss.lastContact() == null
+                                ? " (measured at the source)"
+                                : " (measured after the site returned)");
     }
 
     private static String statement(DataLoss loss, @Nullable Instant today, String scope) {
@@ -120,7 +124,12 @@ public final class DataLossText {
         }
         return Optional.ofNullable(loss.countedBytes())
                 .filter(counted -> counted > 0)
-                .map(counted -> "at least " + bytes(counted));
+                // Marks between connected replicas can be left over, so they are no lower bound.
+                .map(
+                        counted ->
+                                loss.lastContact() == null
+                                        ? "about " + bytes(counted) + ", possibly more"
+                                        : "at least " + bytes(counted));
     }
 
     private static boolean isInFlightOnly(DataLoss loss) {

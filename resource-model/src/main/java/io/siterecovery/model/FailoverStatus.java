@@ -312,7 +312,7 @@ public record FailoverStatus(
                     @Nullable LastContact lastContact,
             @Schema(
                             value =
-                                    "Measurement of an Unknown loss when the source returns. Pending: its replicas have not all returned. Measured: verdict and bytes are the result. InFlightOnly: only writes in flight were lost, and DRBD cannot count those. Missed: the replicas were overwritten before they could be measured.",
+                                    "Measurement of an Unknown loss when the source returns. Pending: its replicas have not all returned. Measured: the other fields are the result. InFlightOnly: only writes in flight were lost, and DRBD cannot count those. Missed: the replicas reconnected before they could be measured.",
                             words = {
                                 DataLoss.PENDING,
                                 DataLoss.MEASURED,

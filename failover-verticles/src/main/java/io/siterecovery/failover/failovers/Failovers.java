@@ -90,6 +90,7 @@ public final class Failovers implements Capability {
 
     private final ReconcileQueue<String> queue;
     private final OrphanedLocks orphanedLocks;
+    private final LossMeasurements measurements;
 
     public Failovers(DeploymentServices services) {
         this.runtime = services.runtime();
@@ -114,6 +115,7 @@ public final class Failovers implements Capability {
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         this.orphanedLocks =
                 new OrphanedLocks(runtime, views, observer, adapters, decisions, executor);
+        this.measurements = new LossMeasurements(services, observer, adapters);
     }
 
     /** The number of Failovers that have state in memory. */
@@ -127,6 +129,7 @@ public final class Failovers implements Capability {
 
     @Override
     public void changed(ChangeBatch batch) {
+        measurements.changed(batch);
         if (batch.everything()) {
             enqueueAll();
         } else {
@@ -156,6 +159,7 @@ public final class Failovers implements Capability {
 
         queue.close();
         orphanedLocks.close();
+        measurements.close();
         leases.close();
     }
 

@@ -103,6 +103,92 @@ class DataLossE2E {
         }
     }
 
+    @Test
+    void a_power_cut_is_stated_as_a_condition_and_settled_when_the_site_returns() {
+        try (var in = new FailoverWorld(EmbeddedWorld::withoutQuorum)) {
+            in.primary.apply(FailoverWorld.group(CANONICAL, NAMESPACE, "web", "web-vm-1"));
+            FailoverWorld.healthy(in.primary, NAMESPACE, "web");
+            in.world.powerOff("cluster1");
+            String condition =
+                    "Data loss: none if cluster1 lost power at .* UTC; if it kept running, its writes since ";
+            eventually(() -> assertThat(forecast(in.dr, "web")).containsPattern(condition));
+
+            in.dr.apply(FailoverWorld.emergency(NAMESPACE, "lost", "web", true));
+            FailoverWorld.completes(in.dr, NAMESPACE, "lost");
+            assertThat(outcome(in.dr, "lost"))
+                    .startsWith("Moved, data loss Unknown: ")
+                    .containsPattern(condition);
+
+            in.world.powerOn("cluster1");
+            eventually(
+                    () ->
+                            assertThat(outcome(in.dr, "lost"))
+                                    .startsWith("Moved: ")
+                                    .contains(
+                                            "Data loss: none (measured after the site returned)"));
+            assertThat(in.world.drbd().writes().lost()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_user_can_accept_marked_blocks_and_evacuate_a_running_site() {
+        try (var in =
+                new FailoverWorld(
+                        (folder, home, stop, boot) ->
+                                EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
+            var drbd = in.world.drbd();
+            drbd.behave(DrbdBehavior.RECORDED.withPeerTimeout(Duration.ofHours(1)));
+            in.world.setDrbdActions("prod", "Manual");
+            in.primary.apply(FailoverWorld.group(CANONICAL, NAMESPACE, ASYNC, ASYNC));
+            FailoverWorld.healthy(in.primary, NAMESPACE, ASYNC);
+
+            // The Primary loses its quorum with writes in flight, which DRBD then never copies.
+            drbd.cutLinks(PRIMARY_NODES, OTHER_NODES);
+            long written = drbd.writes().of(NAMESPACE + "/" + ASYNC);
+            await().atMost(TIMEOUT)
+                    .until(() -> drbd.writes().of(NAMESPACE + "/" + ASYNC) > written);
+            drbd.admin().expireTimeouts();
+            eventually(
+                    () ->
+                            assertThat(
+                                            in.primary.field(
+                                                    "pg",
+                                                    ASYNC,
+                                                    NAMESPACE,
+                                                    "{.status.dataAtRisk.bytes}"))
+                                    .isNotEqualTo("0"));
+            drbd.healLinks(PRIMARY_NODES, OTHER_NODES);
+            eventually(
+                    () ->
+                            assertThat(
+                                            in.primary.field(
+                                                    "pg",
+                                                    ASYNC,
+                                                    NAMESPACE,
+                                                    "{.status.conditions[*].message}"))
+                                    .contains("drbdadm verify"));
+
+            in.dr.apply(FailoverWorld.emergency(NAMESPACE, "evacuate", ASYNC, true));
+            FailoverWorld.completes(in.dr, NAMESPACE, "evacuate");
+            assertThat(outcome(in.dr, "evacuate"))
+                    .containsPattern("Data loss: about \\d+ .iB, possibly more");
+            assertThat(
+                            in.dr.field(
+                                    "failover",
+                                    "evacuate",
+                                    NAMESPACE,
+                                    "{.status.conditions[?(@.type==\"SafetyOverridden\")].message}"))
+                    .contains("data is out of sync");
+            assertThat(FailoverWorld.phase(in.dr, NAMESPACE, ASYNC)).isEqualTo("Running");
+            assertThat(drbd.doubleUses()).isEmpty();
+        }
+    }
+
+    private static String outcome(Kubectl cluster, String failover) {
+        return cluster.field(
+                "failover", failover, NAMESPACE, "{.status.result}: {.status.message}");
+    }
+
     private static String forecast(Kubectl cluster, String group) {
         String condition = ".status.conditions[?(@.type==\"ReadyForEmergency\")]";
         return cluster.field(

@@ -108,6 +108,16 @@ class EmergencyE2E {
                                     assertThat(condition(in, "Reprotecting"))
                                             .containsPattern(
                                                     "(?s)(connect --discard-my-data.*){2}"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () ->
+                                    assertThat(
+                                                    status(
+                                                            in,
+                                                            "on-my-word",
+                                                            "{.status.result}: {.status.message}"))
+                                            .containsPattern(
+                                                    "Moved, data loss Lossy: .*Data loss: at most \\d+ .iB: the writes since .*measured after the site returned"));
             assertThat(NodeShells.type(in.world.drbd(), condition(in, "Reprotecting")))
                     .isPositive();
             healthy(in.dr, NAMESPACE, GROUP);

@@ -216,7 +216,8 @@ final class VerificationSteps {
                     new FailureCause.SourceLost(plan.group(), plan.source(), plan.target()));
         }
         // Verify again: an instance that was interrupted may have stored this state long ago.
-        Verification proofs = proofs(s.proofFrom(), current.ownership(), false);
+        // What was overridden after a wait is not waited for a second time.
+        Verification proofs = proofs(s.proofFrom(), current.ownership(), !s.overridden().isEmpty());
         Evidence evidence = proofs.together();
         if (!evidence.holds()) {
             return observed.isPast(s.deadline())

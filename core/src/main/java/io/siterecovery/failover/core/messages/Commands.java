@@ -174,6 +174,10 @@ public final class Commands {
         return "drbdadm primary --force " + resource + " && " + drbdDemote(resource);
     }
 
+    public static String drbdStatus(String resource) {
+        return "drbdadm status " + resource;
+    }
+
     public static String drbdDemote(String resource) {
         return "drbdadm secondary " + resource;
     }

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 
 import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
@@ -44,7 +45,19 @@ public record DrbdCommand(
                 Optional.of(DrbdAction.REGAIN_QUORUM),
                 Optional.empty(),
                 new Expected(lost, false, null, null),
-                text(replica, Commands.drbdForcePromote(resource(replica))));
+                Promotions.obstacle(replica)
+                        .map(why -> inspection(replica, "promoted while " + why))
+                        .orElseGet(() -> forcePromotion(replica)));
+    }
+
+    static String forcePromotion(NodeReport replica) {
+        return text(replica, Commands.drbdForcePromote(resource(replica)));
+    }
+
+    /** Stands in for a command that the agent's guard refuses in this state. */
+    private static String inspection(NodeReport replica, String what) {
+        return "on %s, which must not be %s: %s"
+                .formatted(replica.node(), what, Commands.drbdStatus(resource(replica)));
     }
 
     /** Without a quorum option, DRBD would let a VM start from the older data on this node. */
@@ -90,6 +103,14 @@ public record DrbdCommand(
 
     /** Overwrites the peer's blocks that either end has marked out of sync. */
     static DrbdCommand resync(NodeReport replica, Peer peer, Expected expected) {
+        if (!replica.state().volumes().stream().allMatch(v -> v.disk().is(DiskState.UP_TO_DATE))) {
+            return new DrbdCommand(
+                    replica,
+                    Optional.of(DrbdAction.RESYNC),
+                    Optional.of(PeerRef.of(peer)),
+                    expected,
+                    inspection(replica, "copied from while its disk is not UpToDate"));
+        }
         return toward(
                 replica,
                 peer,

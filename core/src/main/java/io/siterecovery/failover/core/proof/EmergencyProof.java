@@ -334,7 +334,8 @@ public final class EmergencyProof {
 
     /**
      * Rule R: the API server of the source shows that the VMs have stopped. Where DRBD at the
-     * target is still connected to the source, rule P has to hold, too.
+     * target is still connected to the source, rule P has to hold, too, except for {@link
+     * AcceptedMarks}.
      */
     private void stopped() {
         if (at.from().isPresent()) {
@@ -353,7 +354,7 @@ public final class EmergencyProof {
         if (replicas.areConnectedToSource()) {
             Replication remaining =
                     new RemainingReplication(at.replication(), replicas).of(resource);
-            gaps.addAll(
+            List<ProofGap> planned =
                     at.from()
                             .map(
                                     from ->
@@ -366,10 +367,11 @@ public final class EmergencyProof {
                             .orElseGet(
                                     () ->
                                             PlannedProof.lasting(
-                                                    remaining,
-                                                    at.source(),
-                                                    at.target(),
-                                                    at.now())));
+                                                    remaining, at.source(), at.target(), at.now()));
+            List<ProofGap> accepted = AcceptedMarks.among(planned, remaining, at);
+            accepted.forEach(
+                    gap -> overridden.add(ReplicaMessages.of(AcceptedMarks.accepted(gap.issue()))));
+            planned.stream().filter(gap -> !accepted.contains(gap)).forEach(gaps::add);
         }
     }
 
@@ -425,6 +427,7 @@ public final class EmergencyProof {
                     placement
                             .bestFor(resource)
                             .filter(best -> !replicas.acceptsWrites(best) && which.test(replicas))
+                            .map(best -> Promotions.instead(best, replicas))
                             .ifPresent(
                                     best ->
                                             commands.add(

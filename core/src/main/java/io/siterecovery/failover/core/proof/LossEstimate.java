@@ -109,10 +109,11 @@ public record LossEstimate(
     }
 
     static LossEstimate of(Rule rule, SiteLink link) {
+        long marked = AcceptedMarks.bytes(link);
         boolean nothingLost =
                 switch (rule) {
                     case P -> true;
-                    case R -> link.drainsOnStop();
+                    case R -> link.drainsOnStop() && marked == 0;
                     case Q -> link.sourceCouldNotWriteAlone();
                     case F -> false;
                 };
@@ -125,7 +126,7 @@ public record LossEstimate(
                 bound,
                 link.lastInSync(),
                 List.of(),
-                link.measured(),
+                Math.max(link.measured(), marked),
                 LastContacts.of(link));
     }
 
@@ -154,12 +155,14 @@ public record LossEstimate(
         return replication.volumes().stream().map(v -> lastReports(v, replication, now)).toList();
     }
 
+    /** The beginning of the volume's entry in {@code volumes}. */
+    static String label(GroupVolume volume) {
+        return "%s (%s): ".formatted(volume.pvc(), volume.resource().orElse(""));
+    }
+
     private static String lastReports(GroupVolume volume, Replication replication, Instant now) {
         String resource = volume.resource().orElse("");
-        return volume.pvc()
-                + " ("
-                + resource
-                + "): "
+        return label(volume)
                 + replication.reports().stream()
                         .filter(r -> r.state().resource().equals(resource))
                         .map(r -> lastReport(r, volume.number(), now))

@@ -184,7 +184,7 @@ public final class Replicas {
         return reportingWithDisk(activeSite).stream()
                 .filter(this::isOutdatedLikeAllPeers)
                 .findFirst()
-                .map(report -> DrbdCommand.regainQuorum(report, _ -> true).text())
+                .map(DrbdCommand::forcePromotion)
                 .map(command -> permanent(new ReplicaIssue.AllOutdated(command)));
     }
 

@@ -200,7 +200,7 @@ record SiteLink(
                 : Optional.empty();
     }
 
-    private boolean isIdle(NodeReport report) {
+    boolean isIdle(NodeReport report) {
         return report.isCurrentAt(now, freshness)
                 && report.state().role().is(SECONDARY)
                 && !lastReported(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));

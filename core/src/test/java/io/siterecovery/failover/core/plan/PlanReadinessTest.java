@@ -111,6 +111,7 @@ class PlanReadinessTest {
         after = "{'name':'dba','approval':{'users':['dba']}}";
         assertThat(reconcile().forecast()).isNull();
         assertThat(condition().message()).contains(": dba.");
+        assertThat(reconcile().estimateSeconds()).as("without the approval").isEqualTo(20);
         after = "{'name':'dba','when':{'types':['planned']},'approval':{'users':['dba']}}";
         assertThat(forecast().p95Seconds()).isEqualTo(20);
         after = "{'name':'dba','approval':{'users':['dba'],'expectedSeconds':180}}";

@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LossEstimate.Outcome;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
+import io.siterecovery.model.FailoverStatus.LastContact;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,6 +72,22 @@ class LossEstimateTest {
         LossEstimate loss = of(Rule.Q, layout);
         assertThat(loss.bytes()).isEmpty();
         assertThat(loss.inSyncAt()).contains(POWER_OFF.minusSeconds(30));
+    }
+
+    @Test
+    void a_lost_source_keeps_its_last_contact_and_its_last_count() {
+        Layout layout = new Layout("a1 b1").powerOff(POWER_OFF);
+        assertThat(of(Rule.F, layout).lastContact())
+                .contains(new LastContact("cluster1", POWER_OFF, true));
+        layout.protocol = "A";
+        assertThat(of(Rule.F, layout).lastContact())
+                .contains(new LastContact("cluster1", POWER_OFF, false));
+        LossEstimate behind = of(Rule.F, new Layout("a1 b1").cut().powerOff(POWER_OFF));
+        assertThat(behind.lastContact()).contains(new LastContact("cluster1", POWER_OFF, false));
+        assertThat(behind.countedBytes()).isEqualTo(4096);
+        assertThat(of(Rule.F, new Layout("a1 b1").cut()).lastContact())
+                .as("it still reports")
+                .isEmpty();
     }
 
     @Test

@@ -204,7 +204,7 @@ final class FailoverConditions {
     }
 
     private static String skippedNodes(Granting s) {
-        return "nodes skipped because another node on %s has all the data: %s"
+        return "replica problems accepted for the start on %s: %s"
                 .formatted(s.plan().target(), String.join(", ", s.overridden()));
     }
 

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.failovers.store;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
@@ -30,6 +31,7 @@ import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.FailoverStatus.Operation;
 import io.siterecovery.model.FailoverStatus.Taints;
+import io.siterecovery.model.ResourceJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -143,9 +145,7 @@ final class FailoverStatuses {
             case Completed _ when order.isReprotect() -> "Reprotected";
             case Completed c ->
                     (c.plan().isRetry() ? "Started" : "Moved")
-                            + (loss == null || loss.verdict().equals("NoLoss")
-                                    ? ""
-                                    : ", data loss " + loss.verdict())
+                            + lossInResult(loss)
                             + (c.plan().notRecovered().isEmpty()
                                     ? ""
                                     : ", %d left behind".formatted(c.plan().notRecovered().size()));
@@ -154,6 +154,32 @@ final class FailoverStatuses {
             case Failed f -> f.why().reason() + (f.rolledBack() ? ", given back" : "");
             case Active _, Pending _ -> null;
         };
+    }
+
+    private static String lossInResult(@Nullable DataLoss loss) {
+        return loss == null || loss.verdict().equals("NoLoss")
+                ? ""
+                : ", data loss " + loss.verdict();
+    }
+
+    /** The status of a finished failover, with another loss wherever it names one. */
+    static ObjectNode withLoss(Stored stored, DataLoss loss) {
+        FailoverStatus before = stored.status();
+        ObjectNode status = stored.fact().status().deepCopy();
+        status.set("dataLoss", ResourceJson.write(loss));
+        if (stored.state() instanceof Completed completed) {
+            Instant today = stored.order().requestedAt();
+            boolean partial = !completed.plan().notRecovered().isEmpty();
+            status.put("result", result(stored.order(), completed, loss));
+            status.put(
+                    "message",
+                    String.valueOf(before.message())
+                            .replace(
+                                    DataLossText.LABEL
+                                            + DataLossText.of(before.dataLoss(), today, partial),
+                                    DataLossText.LABEL + DataLossText.of(loss, today, partial)));
+        }
+        return status;
     }
 
     private static @Nullable List<FailoverStatus.LeftBehind> leftBehind(

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.failovers.store;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -10,7 +11,6 @@ import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -42,11 +42,20 @@ public final class FailoverStore {
 
     /** Stores the next state if the Failover has not changed since it was read. */
     public Future<Void> store(Stored stored, FailoverState next, Progress progress, Instant now) {
-        FailoverStatus status = FailoverStatuses.write(stored, next, progress, now);
+        return replace(
+                stored, ResourceJson.write(FailoverStatuses.write(stored, next, progress, now)));
+    }
+
+    /** Replaces the loss of a finished Failover, if that has not changed since it was read. */
+    public Future<Void> storeLoss(Stored stored, DataLoss loss) {
+        return replace(stored, FailoverStatuses.withLoss(stored, loss));
+    }
+
+    private Future<Void> replace(Stored stored, ObjectNode status) {
         JsonPatch patch =
                 JsonPatch.create()
                         .testVersion(stored.fact().meta().resourceVersion())
-                        .add("/status", ResourceJson.write(status));
+                        .add("/status", status);
         return quorum.patchStatus(ResourceKind.FAILOVER, namespace, stored.order().name(), patch)
                 .onSuccess(response -> updateView(stored.order().name(), response))
                 .<Void>mapEmpty()

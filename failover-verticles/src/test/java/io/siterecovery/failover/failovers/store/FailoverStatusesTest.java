@@ -264,6 +264,19 @@ class FailoverStatusesTest {
         }
     }
 
+    @Test
+    void the_time_of_a_hold_is_recorded() {
+        begin("Admission");
+        store(new Proving(plan(), CLOSED_AT, LATER), closed());
+        store(new Proving(plan(), CLOSED_AT, true, LATER), closed());
+        now = now.plusSeconds(62);
+        store(new Proving(plan(), CLOSED_AT, true, LATER), closed());
+        store(new Granting(plan(), CLOSED_AT, Rule.P, LATER), closed());
+        store(new StartingVms(plan(), LATER), told(null, null));
+        assertThat(status.heldSeconds()).isEqualTo(64);
+        assertThat(status.durations()).containsEntry("Proving", 65.0);
+    }
+
     private void begin(String fence) {
         store(new Closing(plan(), LATER), Progress.NONE);
         store(new StoppingVms(plan(), LATER), new Progress(List.of(), 2L, fence, null, ""));

@@ -24,6 +24,9 @@ final class LossRules {
     /** Covers DRBD's timeout, the agent's next statistics, and the status write. */
     private static final long TIME_TO_REPORT = 40 * EventQueue.SECOND;
 
+    /** DRBD's longest timeout in the model, and the delay of one write. */
+    private static final long IN_FLIGHT_FOR = 21 * EventQueue.SECOND;
+
     private final World world;
     private final StoredState truth;
     private final LongSupplier now;
@@ -96,27 +99,48 @@ final class LossRules {
         boolean covered =
                 switch (verdict) {
                     case "Unknown" ->
-                            !loss.hasNonNull("bytes")
-                                    || loss.get("bytes").asLong() >= missing.bytes();
+                            (!loss.hasNonNull("bytes")
+                                            || loss.get("bytes").asLong() >= missing.bytes())
+                                    && !(loss.path("measurement").asText().equals("InFlightOnly")
+                                            && wasLostAfterNotice(failover.uid()));
                     case "Lossy" -> loss.path("bytes").asLong() >= missing.bytes();
                     default -> false;
                 };
         if (!covered || isTooLate(loss, missing)) {
             found.accept(
                     "Loss",
-                    "%s reports %s, %s bytes, in sync at %s, but %s"
+                    "%s reports %s (%s), %s bytes, in sync at %s, last contact %s, but %s"
                             .formatted(
                                     change.key(),
                                     verdict,
+                                    loss.path("measurement").asText(),
                                     loss.path("bytes"),
                                     loss.path("since"),
+                                    loss.path("lastContact"),
                                     shown(missing)));
         }
     }
 
+    /** Writes stay in flight only until DRBD notices that the link is dead. */
+    private boolean wasLostAfterNotice(String failoverUid) {
+        return transfers.getOrDefault(failoverUid, List.of()).stream()
+                .anyMatch(
+                        t ->
+                                t.atLeast().bytes() > 0
+                                        && t.disk().writtenAt(t.head()) - t.atLeast().since()
+                                                > IN_FLIGHT_FOR);
+    }
+
+    /** A site that was in sync at its last contact claims that no earlier write is missing. */
     private static boolean isTooLate(JsonNode reported, Missing missing) {
-        return reported.hasNonNull("since")
-                && StoredState.micros(reported.get("since").asText()) > missing.since();
+        JsonNode contact = reported.path("lastContact");
+        return Stream.of(
+                        reported.path("since"),
+                        contact.path("inSync").asBoolean()
+                                ? contact.path("time")
+                                : reported.path("since"))
+                .filter(JsonNode::isTextual)
+                .anyMatch(time -> StoredState.micros(time.asText()) > missing.since());
     }
 
     /** Checks the data at risk of all groups, allowing for the delay of the status. */

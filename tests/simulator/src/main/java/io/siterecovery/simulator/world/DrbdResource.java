@@ -129,6 +129,11 @@ public final class DrbdResource {
         return writes.last();
     }
 
+    /** When that write was acknowledged, in microseconds. */
+    public long writtenAt(long write) {
+        return writes.timeOf(write);
+    }
+
     Stream<Link> links() {
         return replicas.stream().flatMap(r -> r.links.stream());
     }

@@ -34,6 +34,10 @@ public final class WriteLog {
         return entries.size();
     }
 
+    long timeOf(long write) {
+        return entry(write).micros();
+    }
+
     long last() {
         return entries.size();
     }
