@@ -5,7 +5,6 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.failover.adapter.SiteUsage;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.fit.Demand;
-import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -62,9 +61,7 @@ record TargetRoom(DeploymentServices services, Run run) {
 
     private Room room(Usage usage) {
         return new Room(
-                services.views().known(run.target())
-                        ? services.views().nodes(run.target())
-                        : Nodes.UNKNOWN,
+                services.views().nodes(run.target()),
                 usage,
                 run.plan().stages().stream().map(this::demands).toList());
     }
