@@ -1275,4 +1275,11 @@ spec:
                   type: string
                   maxLength: 1024
                 maxItems: 32
+              groups:
+                description: "Groups that the plan names or selects, as <namespace>/<name>. None is removed while a site is unreachable, unless the plan is edited."
+                type: array
+                items:
+                  type: string
+                  maxLength: 317
+                maxItems: 256
     storage: true

@@ -1,6 +1,8 @@
 package io.siterecovery.pgctl;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
@@ -71,6 +73,7 @@ final class DeleteCommand implements Callable<Integer> {
                                 StatusCommand.count(vms.size(), "VM"),
                                 Advice.names(vms, vm -> vm)));
         RemoveCommand.explain(terminal, group.current().group(), vms);
+        warnOfPlans(group.name());
         if (!options.confirmed()) {
             return options.unconfirmed();
         }
@@ -101,6 +104,42 @@ final class DeleteCommand implements Callable<Integer> {
         terminal.println(
                 "  Its VMs are released in one minute, unless the group is created again.");
         return 0;
+    }
+
+    private void warnOfPlans(GroupName group) {
+        List<JsonNode> plans;
+        try {
+            plans = new PlanOptions(options.clusters).list(ResourceKind.RECOVERY_PLAN, "");
+        } catch (Failure e) {
+            // The owner of a group need not have access to plans. The plan gets an Event.
+            return;
+        }
+        for (JsonNode plan : plans) {
+            boolean named =
+                    plan.at("/spec/stages")
+                            .valueStream()
+                            .flatMap(stage -> stage.path("groups").valueStream())
+                            .anyMatch(
+                                    one ->
+                                            group.equals(
+                                                    new GroupName(
+                                                            one.path("namespace").asText(),
+                                                            one.path("name").asText())));
+            if (named
+                    || plan.at("/status/groups")
+                            .valueStream()
+                            .anyMatch(one -> one.asText().equals(group.toString()))) {
+                options.clusters
+                        .terminal()
+                        .warning(
+                                "RecoveryPlan %s %s"
+                                        .formatted(
+                                                plan.at("/metadata/name").asText(),
+                                                named
+                                                        ? "names this group, and will be invalid. Remove the group from the plan"
+                                                        : "selects this group. It will be invalid if the selector matches no other group"));
+            }
+        }
     }
 
     /** Why a deletion now would not end the group, or would leave its VMs fenced at both sites. */

@@ -187,10 +187,7 @@ final class PlanCommand implements Callable<Integer> {
             }
         }
         Requests.set(run.api(), run.path(), "cancel");
-        StoredRun ended;
-        try (StatusLine line = new StatusLine(terminal, "cancelling")) {
-            ended = run.until(StoredRun::hasEnded, line::update, null).orElseThrow();
-        }
+        StoredRun ended = RunMonitor.awaitCancellation(run, terminal);
         boolean tooLate = ended.status().failure() == null;
         if (tooLate || ended.status().result() == RecoveryRunStatus.Result.PARTIAL) {
             terminal.failure((tooLate ? "Too late to cancel: " : "") + ended.status().message());

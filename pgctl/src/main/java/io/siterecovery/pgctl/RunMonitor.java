@@ -14,8 +14,10 @@ import io.siterecovery.pgctl.plan.RunAdvice;
 import io.siterecovery.pgctl.plan.Timeline;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -83,6 +85,27 @@ final class RunMonitor {
             terminal.println(resume);
         }
         return outcome.code();
+    }
+
+    /** Prints each thing that the run waits for, since a guest can take minutes to stop. */
+    static StoredRun awaitCancellation(StoredRun run, Terminal terminal) {
+        terminal.step("Cancelling run " + run.name());
+        Set<String> printed = new HashSet<>();
+        try (StatusLine line = new StatusLine(terminal, "cancelling")) {
+            return run.until(
+                            now -> {
+                                String activity = Timeline.activity(now.status());
+                                if (!now.hasEnded()
+                                        && now.status().failure() != null
+                                        && printed.add(activity)) {
+                                    terminal.println("  " + activity);
+                                }
+                                return now.hasEnded();
+                            },
+                            line::update,
+                            null)
+                    .orElseThrow();
+        }
     }
 
     private void advise(StoredRun run, Connection clusters) {

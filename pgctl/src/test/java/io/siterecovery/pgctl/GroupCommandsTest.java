@@ -4,6 +4,7 @@ import static io.siterecovery.model.ResourceKind.ALIAS_PROTECTION_GROUP;
 import static io.siterecovery.model.ResourceKind.EVENT;
 import static io.siterecovery.model.ResourceKind.PROTECTION_GROUP;
 import static io.siterecovery.model.ResourceKind.PROTECTION_ZONE;
+import static io.siterecovery.model.ResourceKind.RECOVERY_PLAN;
 import static io.siterecovery.model.ResourceKind.VIRTUAL_MACHINE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,6 +51,25 @@ class GroupCommandsTest {
     @AfterEach
     void stop() {
         clusters.close();
+    }
+
+    @Test
+    void deletion_warns_of_the_plans_that_use_the_group() throws Exception {
+        clusters.put(
+                "three",
+                RECOVERY_PLAN,
+                "dr-prod/named",
+                "spec: {stages: [{groups: [{namespace: shop, name: web}]}]}");
+        clusters.put("three", RECOVERY_PLAN, "dr-prod/selecting", "status: {groups: [shop/web]}");
+        clusters.put("three", RECOVERY_PLAN, "dr-prod/unrelated", "status: {groups: [lab/web]}");
+
+        clusters.run(DeleteCommand::new, "pg", "web", "--dry-run");
+
+        assertThat(clusters.printed())
+                .contains(
+                        "RecoveryPlan named names this group",
+                        "RecoveryPlan selecting selects this group")
+                .doesNotContain("unrelated");
     }
 
     @Test

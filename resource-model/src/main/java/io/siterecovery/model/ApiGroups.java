@@ -96,6 +96,9 @@ public final class ApiGroups {
     /** On the copy of a ProtectionGroup or VM: digest of what was copied last. */
     public static final String COPIED_SPEC = PREFIX + "copied-spec";
 
+    /** On the copy of a ProtectionGroup: the labels of the original, as {@code key=value,...}. */
+    public static final String COPIED_LABELS = PREFIX + "copied-labels";
+
     /**
      * On an original that was changed through its copy: {@code <before>/<after>}, digests of a
      * ProtectionGroup's spec, or of a VM what its copy was made from.

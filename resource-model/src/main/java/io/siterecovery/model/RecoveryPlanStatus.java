@@ -34,7 +34,13 @@ public record RecoveryPlanStatus(
                                 "Side effects that a run would have now, such as the removal of test VMs.",
                         maxLength = RecoveryRunStatus.MAX_STEP_MESSAGE,
                         maxItems = RecoveryRunStatus.MAX_WARNINGS)
-                @Nullable List<String> warnings) {
+                @Nullable List<String> warnings,
+        @Schema(
+                        value =
+                                "Groups that the plan names or selects, as <namespace>/<name>. None is removed while a site is unreachable, unless the plan is edited.",
+                        maxLength = Names.QUALIFIED_LENGTH,
+                        maxItems = RecoveryPlanSpec.MAX_GROUPS)
+                @Nullable List<String> groups) {
 
     public static final String MEETS_OBJECTIVE = "MeetsObjective";
 
@@ -59,6 +65,7 @@ public record RecoveryPlanStatus(
                 history,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -72,7 +79,8 @@ public record RecoveryPlanStatus(
                 history,
                 part,
                 estimateSeconds,
-                warnings);
+                warnings,
+                groups);
     }
 
     public RecoveryPlanStatus withWarnings(List<String> found) {
@@ -85,7 +93,8 @@ public record RecoveryPlanStatus(
                 history,
                 siteRecovery,
                 estimateSeconds,
-                found.isEmpty() ? null : found);
+                found.isEmpty() ? null : found,
+                groups);
     }
 
     public record SiteRecovery(

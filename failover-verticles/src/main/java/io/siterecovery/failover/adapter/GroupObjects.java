@@ -96,6 +96,15 @@ public final class GroupObjects {
                                         ports.clock().instant()));
     }
 
+    public Future<?> recordLabels(GroupId group, GroupEffect.RecordLabels e) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("metadata")
+                .put("resourceVersion", e.resourceVersion())
+                .putObject("annotations")
+                .put(ApiGroups.COPIED_LABELS, e.note().isEmpty() ? null : e.note());
+        return mergeGroup(e.cluster(), group, patch);
+    }
+
     public Future<?> seal(GroupId group, GroupEffect.SealCopy e) {
         return ResponseFacts.storeResponse(
                 view,

@@ -52,6 +52,7 @@ public final class GroupEffects {
             case GroupEffect.UpdateCopy e -> objects.updateCopy(group, e);
             case GroupEffect.Settle e -> objects.settle(group, e);
             case GroupEffect.RecordOrigin e -> objects.recordOrigin(group, e);
+            case GroupEffect.RecordLabels e -> objects.recordLabels(group, e);
             case GroupEffect.SealCopy e -> objects.seal(group, e);
             case GroupEffect.DeleteCopy e -> objects.deleteCopy(group, e);
             case GroupEffect.WriteStatus e -> writeStatus(group, e);

@@ -305,6 +305,8 @@ public final class ProtectionGroups implements Capability {
                                             ? "promote the copy to original on "
                                             : "record the origin of the copy on ")
                                     + c.cluster();
+                    case GroupEffect.RecordLabels c ->
+                            "record the labels on the copy on " + c.cluster();
                     case GroupEffect.SealCopy c -> "seal the copy on " + c.cluster();
                     case GroupEffect.DeleteCopy c -> "delete the copy on " + c.cluster();
                     case WriteStatus _ -> "write status";

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.plans;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -9,6 +10,7 @@ import io.siterecovery.failover.core.plan.KeptTestWarnings;
 import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.PlanReadiness;
 import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -21,6 +23,7 @@ import io.siterecovery.platform.Urgency;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ public final class RecoveryPlans implements Capability {
 
     private final DeploymentServices services;
     private final TenantRuntime runtime;
+    private final Ports ports;
     private final PlanObjects objects;
     private final RunObserver observer;
     private final HookCheckCache hooks;
@@ -44,6 +48,7 @@ public final class RecoveryPlans implements Capability {
     public RecoveryPlans(DeploymentServices services) {
         this.services = services;
         this.runtime = services.runtime();
+        this.ports = services.ports();
         this.objects = new PlanObjects(services);
         this.observer = new RunObserver(services, objects);
         this.hooks = new HookCheckCache(services);
@@ -124,8 +129,29 @@ public final class RecoveryPlans implements Capability {
                                 KeptTestWarnings.of(spec, inventory, KeptTests.places(services)));
         if (!status.equals(before)) {
             objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
+            if (before.groupCount() != null && status.groupCount() == null) {
+                warnOfInvalid(name, plan, status, now);
+            }
         }
         return hooks.expiry(plan);
+    }
+
+    /** Whoever deletes a group with kubectl or Git is not looking at its plans. */
+    private void warnOfInvalid(
+            String name, CustomResourceFact plan, RecoveryPlanStatus status, Instant now) {
+        new Events(ports)
+                .write(
+                        ports.quorum(),
+                        new Events.InvolvedObject(
+                                ResourceKind.RECOVERY_PLAN,
+                                ports.tenant().namespace(),
+                                name,
+                                plan.meta().uid()),
+                        "PlanInvalid",
+                        "The plan has become invalid: "
+                                + Objects.requireNonNull(status.conditions()).getFirst().message(),
+                        true,
+                        now);
     }
 
     /** Finished runs may be kept for years, so only those that the status lacks are parsed. */

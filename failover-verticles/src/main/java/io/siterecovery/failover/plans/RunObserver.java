@@ -1,7 +1,5 @@
 package io.siterecovery.failover.plans;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
@@ -22,6 +20,7 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunObservation;
 import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
+import io.siterecovery.failover.core.plan.RunObservation.Owned;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.GroupViews;
@@ -61,7 +60,8 @@ final class RunObserver {
                         .toList(),
                 views.absenceCounts(now),
                 views.sites(),
-                name -> services.tenant().siteOf(name).map(ClusterId::new));
+                name -> services.tenant().siteOf(name).map(ClusterId::new),
+                views.sites().stream().allMatch(views::known));
     }
 
     PlanAssignment assignment(Inventory inventory) {
@@ -86,18 +86,7 @@ final class RunObserver {
     }
 
     private Inventory.Group entry(GroupId group, Definition definition) {
-        Map<String, String> labels =
-                services.view()
-                        .get(
-                                CustomResourceFact.class,
-                                definition.at().map(ClusterId::name).orElse(FactKey.QUORUM),
-                                ResourceKind.PROTECTION_GROUP,
-                                definition.at().isPresent()
-                                        ? group.namespace()
-                                        : services.tenant().namespace(),
-                                group.name())
-                        .map(CustomResourceFact::labels)
-                        .orElse(Map.of());
+
         Set<ClusterId> sites =
                 views.ownership(group)
                         .map(ObservedOwnership::ownership)
@@ -110,7 +99,7 @@ final class RunObserver {
                         .orElse(Set.of());
         return new Inventory.Group(
                 group,
-                labels,
+                views.labels(group, definition),
                 Objects.requireNonNullElse(definition.spec().priority(), DEFAULT_PRIORITY),
                 sites);
     }
@@ -174,12 +163,11 @@ final class RunObserver {
 
     private GroupState state(GroupId group, Instant now) {
         boolean busy = views.lockHolder(group).isPresent() && !views.hasHold(group);
-        Ownership ownership =
-                views.ownership(group)
-                        .map(ObservedOwnership::ownership)
-                        .orElseGet(Ownership::unclaimed);
+        Optional<Ownership> stored = views.ownership(group).map(ObservedOwnership::ownership);
+        Optional<Owned> owned = stored.map(RunObserver::owned);
+        Ownership ownership = stored.orElseGet(Ownership::unclaimed);
         if (!(ownership.owner() instanceof Owner.At(var site))) {
-            return new GroupState(Optional.empty(), false, busy);
+            return new GroupState(Optional.empty(), false, busy, Optional.empty(), owned);
         }
         GroupObservation observed = views.observe(group, services.runtime().instanceId(), now);
         boolean settled =
@@ -191,7 +179,17 @@ final class RunObserver {
                 Optional.of(site),
                 settled && ownership.notRecovered().isEmpty(),
                 busy,
-                ReachableCondition.of(observed));
+                ReachableCondition.of(observed),
+                owned);
+    }
+
+    private static Owned owned(Ownership ownership) {
+        return new Owned(
+                ownership.epoch(),
+                !(ownership.owner() instanceof Owner.Unclaimed),
+                ownership.history().reversed().stream()
+                        .findFirst()
+                        .map(Ownership.HistoryEntry::name));
     }
 
     /**

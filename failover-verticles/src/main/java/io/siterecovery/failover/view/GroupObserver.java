@@ -140,7 +140,8 @@ final class GroupObserver {
                                         d.at(),
                                         d.meta(),
                                         surplus.without(d.spec()),
-                                        register.origin(d)));
+                                        register.origin(d),
+                                        register.labels(group, d)));
         List<String> present = surplus.without(named);
         List<Site> sites = clusters.stream().map(c -> site(c, group, present)).toList();
         Replication replication = new Replications(view, tenant).of(sites, ownership);

@@ -7,6 +7,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.membership.CopiedLabels;
 import io.siterecovery.failover.core.group.membership.CopyOrigin;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
@@ -176,14 +177,24 @@ final class GroupRegister {
                 .filter(f -> f.meta().uid().equals(lock.uid()))
                 .map(
                         f -> {
-                            String stored = parsed.of(f, GroupRegister::readStatus).step();
+                            FailoverStatus stored = parsed.of(f, GroupRegister::readStatus);
 
                             String type = f.spec().path("failoverType").asText();
                             return new Operation(
                                     lock.uid(),
-                                    FailoverStep.parse(stored),
-                                    type.equals("emergency"));
+                                    FailoverStep.parse(stored.step()),
+                                    type.equals("emergency") || goesOnWithoutSource(stored));
                         });
+    }
+
+    /** The lost site has tainted the target's nodes, as in an emergency. */
+    private boolean goesOnWithoutSource(FailoverStatus failover) {
+        return failover.conditions() != null
+                && failover.conditions().stream()
+                        .anyMatch(c -> c.type().equals("VerifiedWhileHeld"))
+                && view.reachability(String.valueOf(failover.sourceCluster()))
+                        .filter(site -> !site.reachable())
+                        .isPresent();
     }
 
     /** The group's object in {@code dr-<d>}, if it is defined there. */
@@ -384,6 +395,19 @@ final class GroupRegister {
     boolean awaitsRestore(GroupId group) {
         return !deployment.leaving(group.namespace())
                 && copies(group, sites).anyMatch(origins::outlivedQuorum);
+    }
+
+    /** While the original's site is unreachable, users can add labels to the copy. */
+    Map<String, String> labels(GroupId group, Definition definition) {
+        Optional<ClusterId> at = definition.at();
+        Stream<CustomResourceFact> objects =
+                at.isEmpty()
+                        ? quorumFact(ResourceKind.PROTECTION_GROUP, group.name()).stream()
+                        : sites.stream()
+                                .filter(site -> site.equals(at.get()) || !isReachable(at.get()))
+                                .sorted(Comparator.comparing(site -> !site.equals(at.get())))
+                                .flatMap(site -> object(site, group).stream());
+        return CopiedLabels.of(objects.toList());
     }
 
     String origin(Definition definition) {

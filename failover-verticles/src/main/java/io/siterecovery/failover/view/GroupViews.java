@@ -290,6 +290,10 @@ public final class GroupViews {
         return register.definition(group);
     }
 
+    public Map<String, String> labels(GroupId group, Definition definition) {
+        return register.labels(group, definition);
+    }
+
     /** The lock of an operation that has ended or is gone. */
     public Optional<Ownership.Lock> lockOfEnded(GroupId group) {
         return ownership(group)

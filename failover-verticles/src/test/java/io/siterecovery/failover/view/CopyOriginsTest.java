@@ -77,6 +77,43 @@ class CopyOriginsTest {
     }
 
     @Test
+    void the_labels_of_the_original_are_recorded_on_its_copy() {
+        cluster("east", "east-1", true);
+        CustomResourceFact plain = resource("east", Map.of(), SPEC);
+        put(
+                "east",
+                ResourceKind.PROTECTION_GROUP,
+                "shop",
+                "web",
+                new CustomResourceFact(
+                        plain.meta(),
+                        List.of(),
+                        plain.spec(),
+                        plain.status(),
+                        Map.of("tier", "web", "a.b/c", "")));
+        copy("west", "east-1");
+        assertThat(GroupPolicy.decide(views.observe(GROUP, "us", NOW)).actions())
+                .contains(new GroupEffect.RecordLabels(WEST, "1", "a.b/c=,tier=web"));
+    }
+
+    @Test
+    void an_unseen_original_has_the_labels_that_its_copy_has_recorded() {
+        view.apply(FactKey.reachability("east"), new ReachabilityFact(false, false, NOW, "", ""));
+        group(
+                "west",
+                Map.of(
+                        ApiGroups.COPY_OF,
+                        "east",
+                        ApiGroups.COPIED_FROM,
+                        "east-1",
+                        ApiGroups.COPIED_LABELS,
+                        "a.b/c=,tier=web"));
+
+        assertThat(views.labels(GROUP, views.definition(GROUP).orElseThrow()))
+                .isEqualTo(Map.of("tier", "web", "a.b/c", ""));
+    }
+
+    @Test
     void a_clone_of_a_copy_is_a_users_group() {
         activeAt(EAST);
         cluster("east", "east-1", true);

@@ -61,6 +61,12 @@ final class PlanSchedule {
         SUPERSEDED,
         /** A hook's owner withdraws consent after the run has started, and the step is skipped. */
         WITHDRAWN,
+        /** The source is lost at the commit, and takes the target's DRBD quorum with it. */
+        EVACUATED,
+        /**
+         * While an emergency run waits for its approval, a user fails a later group over and back.
+         */
+        OVERTAKEN,
         /** The plan's schedule creates a test. */
         TEST
     }
@@ -86,7 +92,7 @@ final class PlanSchedule {
 
     private final Course course;
     private final EventQueue events = new EventQueue();
-    private final Layout layout = Layout.of(3);
+    private final Layout layout;
     private final RunTrace trace;
     private final World world;
     private final ApiServer quorum;
@@ -106,6 +112,7 @@ final class PlanSchedule {
 
     PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean tell) {
         this.course = course;
+        layout = course == Course.EVACUATED ? Layout.of(3).withQuorumAtEast() : Layout.of(3);
         RandomSource random = new RandomSource(SEED);
         trace = new RunTrace(events, tell);
         world = new World(layout, events, random.fork(), trace);
@@ -143,7 +150,7 @@ final class PlanSchedule {
                 oracle == null
                         ? new TestFailoverRules(world, events, control::anyAtWork, this::found)
                         : null;
-        quorum.listen(this::disturb);
+        quorum.listen(course == Course.EVACUATED ? this::loseSourceAtCommit : this::disturb);
     }
 
     private void called() {
@@ -177,7 +184,7 @@ final class PlanSchedule {
             loseSource();
         }
         if (course != Course.TEST) {
-            createRun("first", course == Course.EMERGENCY);
+            createRun("first", course == Course.EMERGENCY || course == Course.OVERTAKEN);
         }
         long deadline = events.micros() + TIMEOUT;
         while (violation().isEmpty() && events.micros() < deadline && !isOver()) {
@@ -215,6 +222,14 @@ final class PlanSchedule {
         }
     }
 
+    private void loseSourceAtCommit(ApiServer.Change change) {
+        Stored now = change.now();
+        if (!disturbed && now != null && now.at("status", "committedAt").isTextual()) {
+            disturbed = true;
+            events.after(1, this::loseSource);
+        }
+    }
+
     /** Acts when the first stage is fenced, which is when the second one is held. */
     private void disturb(ApiServer.Change change) {
         Stored now = change.now();
@@ -237,7 +252,7 @@ final class PlanSchedule {
             }
             case WITHDRAWN ->
                     events.after(1, () -> surroundings.withdrawConsent(PlanSurroundings.FLAKY));
-            case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY, TEST -> {}
+            case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY, EVACUATED, OVERTAKEN, TEST -> {}
         }
     }
 
@@ -254,7 +269,7 @@ final class PlanSchedule {
     private void answerApproval(Stored run, JsonNode step) {
         boolean anyHeld = run.at("status", "steps").findValuesAsText("state").contains("Held");
         switch (course) {
-            case APPROVED, CANCELLED, UNVERIFIABLE, WITHDRAWN, TEST -> {
+            case APPROVED, CANCELLED, UNVERIFIABLE, WITHDRAWN, EVACUATED, TEST -> {
                 if (decide("stranger", run, step, "Approve")) {
                     decide(PlanRules.APPROVER, run, step, "Approve");
                 }
@@ -272,7 +287,13 @@ final class PlanSchedule {
                 }
             }
             case PREEMPTED -> {
-                if (hasPlainEmergencyEnded()) {
+                if (hasPlainEmergencyEnded("plain", World.WEST)) {
+                    decide(PlanRules.APPROVER, run, step, "Approve");
+                }
+            }
+            case OVERTAKEN -> {
+                if (hasPlainEmergencyEnded("plain", World.WEST)
+                        && hasPlainEmergencyEnded("back", World.EAST)) {
                     decide(PlanRules.APPROVER, run, step, "Approve");
                 }
             }
@@ -280,11 +301,11 @@ final class PlanSchedule {
         }
     }
 
-    private boolean hasPlainEmergencyEnded() {
-        Optional<Stored> plain = quorum.get(ResourceKind.FAILOVER, HOME, "plain");
+    private boolean hasPlainEmergencyEnded(String name, String target) {
+        Optional<Stored> plain = quorum.get(ResourceKind.FAILOVER, HOME, name);
         if (plain.isEmpty()) {
             ObjectNode failover =
-                    Objects.failover(HOME, "plain", layout.groups().getLast(), World.WEST, false);
+                    Objects.failover(HOME, name, layout.groups().getLast(), target, false);
             failover.withObject("/spec").put("failoverType", "emergency");
             quorum.create(Author.person("operator"), ResourceKind.FAILOVER, failover);
         }

@@ -51,7 +51,13 @@ class PlanRulesTest {
                                         "rescue",
                                         Course.PREEMPTED,
                                         "bubble",
-                                        Course.TEST)
+                                        Course.TEST,
+                                        "forward",
+                                        Course.EVACUATED,
+                                        "seen",
+                                        Course.OVERTAKEN,
+                                        "recorded",
+                                        Course.SUPERSEDED)
                                 .getOrDefault(rule, Course.APPROVED);
 
         assertThat(undisturbed(course, mutant).violation())
@@ -61,7 +67,9 @@ class PlanRulesTest {
 
     private static String expected(Course course) {
         return switch (course) {
-            case APPROVED, EXPIRED, PREEMPTED -> "Completed Verified, 0 at east, 3 at west";
+            case OVERTAKEN -> "Failed Partial, 2 at east, 1 at west";
+            case APPROVED, EXPIRED, PREEMPTED, EVACUATED ->
+                    "Completed Verified, 0 at east, 3 at west";
             case EMERGENCY, WITHDRAWN -> "Completed Unverified, 0 at east, 3 at west";
             case TEST -> "Completed Verified, 3 at east, 0 at west";
             case CANCELLED, UNVERIFIABLE -> "Failed RolledBack, 3 at east, 0 at west";

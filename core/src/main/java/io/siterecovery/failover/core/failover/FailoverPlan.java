@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The request as preflight accepted it. While the failover runs, only {@code notRecovered} can
- * grow.
+ * The request as preflight accepted it. While the failover runs, only {@code notRecovered} and
+ * {@code wasHeld} can change.
  *
  * @param uid of the Failover in {@code dr-<d>}: the lock and the correlation id
  * @param origin {@code <cluster>/<namespace>} where the user created the request
@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param notRecovered VMs that are not recovered with the others
  * @param recalled VMs that an earlier failover did not recover, and that this one recovers at the
  *     target, which already owns the group. Empty if the failover covers the whole group
+ * @param wasHeld replication was verified under a hold, and the {@link HeldProof} still stands
  */
 public record FailoverPlan(
         String uid,
@@ -36,7 +37,8 @@ public record FailoverPlan(
         Instant startedAt,
         Limits limits,
         List<NotRecovered> notRecovered,
-        Set<String> recalled) {
+        Set<String> recalled,
+        boolean wasHeld) {
 
     public FailoverPlan {
         notRecovered = List.copyOf(notRecovered);
@@ -68,7 +70,8 @@ public record FailoverPlan(
                 startedAt,
                 limits,
                 List.of(),
-                Set.of());
+                Set.of(),
+                false);
     }
 
     public enum Kind {
@@ -88,7 +91,7 @@ public record FailoverPlan(
     }
 
     public FailoverPlan withNotRecovered(List<NotRecovered> vms) {
-        return with(vms, recalled);
+        return with(vms, recalled, wasHeld);
     }
 
     FailoverPlan withMoreNotRecovered(List<NotRecovered> more) {
@@ -98,10 +101,14 @@ public record FailoverPlan(
     }
 
     FailoverPlan recalling(Set<String> vms) {
-        return with(notRecovered, vms);
+        return with(notRecovered, vms, wasHeld);
     }
 
-    private FailoverPlan with(List<NotRecovered> left, Set<String> recall) {
+    FailoverPlan held(boolean proofStands) {
+        return with(notRecovered, recalled, proofStands);
+    }
+
+    private FailoverPlan with(List<NotRecovered> left, Set<String> recall, boolean held) {
         return new FailoverPlan(
                 uid,
                 name,
@@ -115,7 +122,8 @@ public record FailoverPlan(
                 startedAt,
                 limits,
                 left,
-                recall);
+                recall,
+                held);
     }
 
     /**
@@ -145,7 +153,16 @@ public record FailoverPlan(
      * source and an emergency failover will need the lock.
      */
     boolean hasLost(Side sourceSeen) {
-        return !isEmergency() && sourceSeen.lost();
+        return needsSource() && sourceSeen.lost();
+    }
+
+    boolean needsSource() {
+        return !isEmergency() && !wasHeld;
+    }
+
+    /** Whether node agents may force a promotion, because nothing can write at the source. */
+    boolean mayPromote() {
+        return isConfirmed() || wasHeld;
     }
 
     public boolean isConfirmed() {

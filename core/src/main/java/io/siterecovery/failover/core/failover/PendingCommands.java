@@ -16,8 +16,9 @@ import java.util.Set;
 /**
  * The DRBD commands that a failover waits for, divided between node agents and administrators.
  *
- * <p>A failover requests only the forced promotion, and only with {@code force: true}. The other
- * actions need no confirmation, and are requested for the group by {@code DrbdRepairs}.
+ * <p>A failover requests only the forced promotion, and only if it {@linkplain
+ * FailoverPlan#mayPromote may}. The other actions need no confirmation, and are requested for the
+ * group by {@code DrbdRepairs}.
  *
  * @param overdue the agents have timed out, so all commands are shown to administrators
  */
@@ -37,9 +38,10 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
      */
     static PendingCommands toStart(FailoverState.StartingVms step, Observation observed) {
         FailoverPlan plan = step.plan();
+        boolean promotes = plan.isConfirmed() || (plan.wasHeld() && observed.source().lost());
         List<DrbdCommand> all =
                 observed.target().vms().stream()
-                        .filter(_ -> plan.isConfirmed() && observed.target().reachable())
+                        .filter(_ -> promotes && observed.target().reachable())
                         .filter(vm -> vm.power() != Power.UP)
                         .flatMap(
                                 vm ->
@@ -108,7 +110,7 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
     }
 
     private boolean isConfirmed(DrbdCommand command) {
-        return plan.isConfirmed() || !isPromotion(command);
+        return plan.mayPromote() || !isPromotion(command);
     }
 
     static boolean isPromotion(DrbdCommand command) {

@@ -70,12 +70,12 @@ record Verification(
     }
 
     /**
-     * The VMs that are still running according to the source's API server. In an emergency, an
-     * unreachable source adds no gap.
+     * The VMs that are still running according to the source's API server. An unreachable source
+     * adds no gap to a failover that can do without it.
      */
     private List<ProofGap> running(Observation observed) {
         if (!observed.source().reachable()) {
-            return plan.isEmergency()
+            return !plan.needsSource()
                     ? List.of()
                     : List.of(
                             ProofGap.transientForGroup(
@@ -132,17 +132,21 @@ record Verification(
                                 gaps.add(
                                         ProofGap.transientForGroup(
                                                 new ReplicaIssue.MissingPolicy(policy))));
-        if (gaps.isEmpty()) {
-            gaps.addAll(
-                    PlannedProof.gaps(
-                            observed.replication(),
-                            plan.source(),
-                            plan.target(),
-                            from,
-                            observed.inspection(),
-                            observed.now()));
+        if (!gaps.isEmpty()) {
+            return new Evidence(Rule.P, gaps, List.of());
         }
-        return new Evidence(Rule.P, gaps, List.of());
+        gaps.addAll(
+                PlannedProof.gaps(
+                        observed.replication(),
+                        plan.source(),
+                        plan.target(),
+                        from,
+                        observed.inspection(),
+                        observed.now()));
+        Evidence repeated = new Evidence(Rule.P, gaps, List.of());
+        return repeated.holds() || !plan.wasHeld()
+                ? repeated
+                : new HeldProof(plan, observed).evidence(from, waited).orElse(repeated);
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.failover.Effect.InspectSource;
+import io.siterecovery.failover.core.failover.Effect.TryFence;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
+import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -62,6 +64,18 @@ final class VerificationSteps {
     }
 
     Decision verify(Proving s, Ownership ownership) {
+        if (plan.wasHeld() && new HeldProof(plan, observed).isRefuted()) {
+            return Decision.of(
+                    new Proving(
+                            plan.held(false),
+                            s.proofFrom(),
+                            observed.now().plus(plan.limits().data())));
+        }
+        if (plan.wasHeld()
+                && observed.hold() != Observation.Hold.NONE
+                && isStillVerified(s, ownership)) {
+            return hold(s);
+        }
         if (s.held()) {
             return keepHeld(s, proofs(s.proofFrom(), ownership, false).together());
         }
@@ -69,7 +83,7 @@ final class VerificationSteps {
         Verification proofs = proofs(s.proofFrom(), ownership, over);
         Evidence evidence = proofs.together();
         if (evidence.holds()) {
-            return verified(s.proofFrom(), evidence, s.deadline());
+            return verified(s, evidence, s.deadline());
         }
         VerificationByVm results = proofs.each();
         // Otherwise a refusal would name the missing inspection as one of its causes.
@@ -137,30 +151,59 @@ final class VerificationSteps {
                                 DrbdCommands.texts(evidence.commands())));
     }
 
-    /** A hold ends at a fixed time, so that losing and regaining the proof cannot extend it. */
-    private Decision verified(Map<String, Long> from, Evidence evidence, Instant deadline) {
-        if (observed.hold() == Observation.Hold.NONE) {
-            return Decision.of(
-                    new Granting(plan, from, evidence.rule(), evidence.overridden(), deadline));
-        }
+    private Decision verified(Proving s, Evidence evidence, Instant deadline) {
+        return observed.hold() == Observation.Hold.NONE
+                ? Decision.of(
+                        new Granting(
+                                plan,
+                                s.proofFrom(),
+                                evidence.rule(),
+                                evidence.overridden(),
+                                deadline))
+                : hold(s);
+    }
+
+    /** A promotion waits for the release, so that a rollback finds the disks unchanged. */
+    private boolean isStillVerified(Proving s, Ownership ownership) {
+        return !observed.source().reachable()
+                || proofs(s.proofFrom(), ownership, true).together().gaps().isEmpty();
+    }
+
+    /**
+     * A hold ends at a fixed time, so that losing and regaining the proof cannot extend it. It
+     * lasts while there is no source to return to. Only a fence that the source enforces itself
+     * lets the proof outlast the source.
+     */
+    private Decision hold(Proving s) {
         Instant expiry = plan.startedAt().plus(plan.limits().operator());
-        return observed.isPast(expiry)
-                ? rollback.begin(new FailureCause.HoldExpired(plan.limits().operator()))
-                : Decision.of(new Proving(plan, from, true, expiry));
+        if (observed.isPast(expiry) && (observed.source().reachable() || !plan.wasHeld())) {
+            return rollback.begin(new FailureCause.HoldExpired(plan.limits().operator()));
+        }
+        if (plan.needsSource()
+                && observed.fence() == Fence.UNTRIED
+                && !observed.isPast(s.deadline())) {
+            return Decision.of(s, new TryFence(plan.source()));
+        }
+        boolean outlasts =
+                plan.wasHeld()
+                        || (!plan.isEmergency()
+                                && observed.fence() == Fence.HOLDS
+                                && !new HeldProof(plan, observed).isRefuted());
+        return Decision.of(new Proving(plan.held(outlasts), s.proofFrom(), true, expiry));
     }
 
     /** A held failover that loses its proof has the usual time to regain it. */
     private Decision keepHeld(Proving s, Evidence evidence) {
         Instant deadline = observed.now().plus(plan.limits().data());
         return evidence.holds()
-                ? verified(s.proofFrom(), evidence, deadline)
+                ? verified(s, evidence, deadline)
                 : Decision.of(new Proving(plan, s.proofFrom(), deadline));
     }
 
-    /** An emergency failover does not inspect an unreachable source. */
+    /** A failover that can do without the source does not inspect an unreachable one. */
     private Decision inspectSource(Active s) {
         boolean known = observed.inspection().map(i -> i.leftovers().isEmpty()).orElse(false);
-        return known || (plan.isEmergency() && !observed.source().reachable())
+        return known || (!plan.needsSource() && !observed.source().reachable())
                 ? Decision.of(s)
                 : Decision.of(s, new InspectSource(plan.source()));
     }
@@ -170,7 +213,10 @@ final class VerificationSteps {
         Evidence evidence = proofs.together();
         if (evidence.holds()) {
             Instant deadline = observed.now().plus(plan.limits().data());
-            return verified(s.proofFrom(), evidence, deadline);
+            Proving again = new Proving(plan, s.proofFrom(), deadline);
+            return observed.hold() == Observation.Hold.NONE
+                    ? verified(again, evidence, deadline)
+                    : Decision.of(again);
         }
         VerificationByVm results = proofs.each();
         if (observed.isPast(s.deadline())) {
@@ -219,6 +265,10 @@ final class VerificationSteps {
         // What was overridden after a wait is not waited for a second time.
         Verification proofs = proofs(s.proofFrom(), current.ownership(), !s.overridden().isEmpty());
         Evidence evidence = proofs.together();
+        if (plan.wasHeld() && !evidence.commands().isEmpty()) {
+            // The source was lost a moment ago, and took the target's quorum with it.
+            return Decision.of(new Proving(plan, s.proofFrom(), s.deadline()));
+        }
         if (!evidence.holds()) {
             return observed.isPast(s.deadline())
                     ? transferVerifiedOrRollBack(proofs.each(), s.proofFrom(), evidence)

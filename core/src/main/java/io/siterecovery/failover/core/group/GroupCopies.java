@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group;
 
+import io.siterecovery.failover.core.group.membership.CopiedLabels;
 import io.siterecovery.failover.core.group.membership.CopyOrigin;
 import io.siterecovery.failover.core.group.membership.QuorumEdits;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
@@ -113,9 +114,10 @@ final class GroupCopies {
             actions.add(new UpdateCopy(site.cluster(), copy.meta().resourceVersion(), next));
         } else if (copy.isManagedCopy()) {
             CopyOrigin.correction(observed, site, copy)
-                    .ifPresentOrElse(
-                            actions::add,
-                            () -> CopyOrigin.seal(observed, site, copy).ifPresent(actions::add));
+                    .map(GroupEffect.class::cast)
+                    .or(() -> CopiedLabels.correction(observed, site, copy))
+                    .or(() -> CopyOrigin.seal(observed, site, copy))
+                    .ifPresent(actions::add);
         }
     }
 

@@ -13,6 +13,8 @@ import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
 import io.siterecovery.model.ResourceJson;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -74,6 +76,28 @@ public record ChildFailover(CustomResourceFact fact) {
 
     boolean isRollingBack() {
         return fact.status().path("step").asText().equals(FailoverStep.ROLLING_BACK.value());
+    }
+
+    /** When it began to roll back, if its VMs had not all stopped by then. */
+    Optional<Instant> abandonedStopAt() {
+        JsonNode since = fact.status().at("/operation/stepSince");
+        return isRollingBack()
+                        && since.isTextual()
+                        && !fact.status().path("durations").has(FailoverStep.PROVING.value())
+                ? Optional.of(Instant.parse(since.asText()))
+                : Optional.empty();
+    }
+
+    /** The VMs that it waits for, in parentheses; empty if it names none. */
+    String holdup() {
+        List<String> vms =
+                fact.status()
+                        .path("virtualMachines")
+                        .valueStream()
+                        .filter(vm -> !vm.path("state").asText().equals("Running"))
+                        .map(vm -> vm.path("name").asText())
+                        .toList();
+        return vms.isEmpty() ? "" : " (not running yet: " + Lists.first(vms, ", ") + ")";
     }
 
     boolean hasEnded() {

@@ -23,6 +23,9 @@ final class GroupSteps implements StageSteps {
 
     private static final Duration TO_RESTART = Duration.ofMinutes(5);
 
+    /** How long the later stages of a rollback wait for a group that was still stopping. */
+    private static final Duration TO_GO_DOWN = Duration.ofMinutes(1);
+
     private final RunDraft draft;
     private final Run run;
     private final RunObservation observed;
@@ -152,9 +155,25 @@ final class GroupSteps implements StageSteps {
         }
     }
 
+    /** One guest that hangs in its shutdown must not keep the rest of the service off. */
     boolean rollBack(Stage stage) {
         draft.groups(stage).stream().filter(GroupSteps::isActive).forEach(this::cancel);
-        return draft.groups(stage).stream().noneMatch(GroupSteps::isActive);
+        return draft.groups(stage).stream()
+                .filter(GroupSteps::isActive)
+                .allMatch(
+                        step ->
+                                child(step)
+                                        .flatMap(ChildFailover::abandonedStopAt)
+                                        .filter(since -> draft.now.isAfter(since.plus(TO_GO_DOWN)))
+                                        .isPresent());
+    }
+
+    /** The groups whose Failovers have not ended, each with what it waits for. */
+    List<String> unfinished() {
+        return draft.groups().stream()
+                .filter(step -> isActive(step) && step.state() == StepState.ROLLING_BACK)
+                .map(step -> step.name() + child(step).map(ChildFailover::holdup).orElse(""))
+                .toList();
     }
 
     void cancel(Step step) {
@@ -188,14 +207,32 @@ final class GroupSteps implements StageSteps {
                 : group(step).runsAt(run.source());
     }
 
-    /** The groups that were not recovered, or have left the target since. */
+    /** Where the service runs, if its groups are divided between the sites. */
+    Optional<String> split() {
+        List<Step> home =
+                draft.groups().stream().filter(step -> group(step).runsAt(run.source())).toList();
+        List<Step> away =
+                draft.groups().stream().filter(step -> group(step).runsAt(run.target())).toList();
+        return home.isEmpty() || away.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the service is split between the sites, with %s on %s and %s on %s"
+                                .formatted(
+                                        Lists.names(away),
+                                        run.target(),
+                                        Lists.names(home),
+                                        run.source()));
+    }
+
+    /** A group that someone else has moved on since still counts as recovered by this run. */
     @Override
     public List<Step> notRecovered() {
         return draft.groups().stream()
                 .filter(
                         step ->
                                 step.state() != StepState.SUCCEEDED
-                                        || !group(step).isAt(run.target()))
+                                        || (step.overtakenBy() == null
+                                                && !group(step).isAt(run.target())))
                 .toList();
     }
 
@@ -208,6 +245,13 @@ final class GroupSteps implements StageSteps {
     }
 
     private void start(Step step, int attempt) {
+        if (step.overtakenBy() != null) {
+            if (draft.committedAt == null) {
+                draft.abort(Overtaking.cause(step));
+            }
+            fail(step, Overtaking.cause(step));
+            return;
+        }
         draft.begin(
                 step,
                 StepState.RUNNING,
@@ -241,7 +285,7 @@ final class GroupSteps implements StageSteps {
         return draft.committedAt == null && step.attempt() > CHECK;
     }
 
-    private static boolean isActive(Step step) {
+    static boolean isActive(Step step) {
         return step.child() != null && step.state() != StepState.FAILED && !RunDraft.isDone(step);
     }
 

@@ -13,12 +13,22 @@ import java.util.function.Function;
  *
  * @param complete whether a group that is not listed here is known not to exist
  * @param siteOf resolves a cluster's name, alias or role
+ * @param bothSites whether both sites are listed, so that no group is known only from its copy
  */
 public record Inventory(
         List<Group> groups,
         boolean complete,
         List<ClusterId> sites,
-        Function<String, Optional<ClusterId>> siteOf) {
+        Function<String, Optional<ClusterId>> siteOf,
+        boolean bothSites) {
+
+    public Inventory(
+            List<Group> groups,
+            boolean complete,
+            List<ClusterId> sites,
+            Function<String, Optional<ClusterId>> siteOf) {
+        this(groups, complete, sites, siteOf, complete);
+    }
 
     /**
      * @param sites where the group has VMs: its active site, and the one with VMs that were not

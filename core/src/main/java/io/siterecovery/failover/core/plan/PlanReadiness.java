@@ -38,7 +38,9 @@ public final class PlanReadiness {
             List<Run> completed,
             HookChecks hooks,
             Instant now) {
-        PlanResolver.Resolution resolved = PlanResolver.inspect(plan, inventory, hooks);
+        PlanResolver.Resolution found = PlanResolver.inspect(plan, inventory, hooks);
+        List<String> lost = found.lost(before, generation, inventory);
+        PlanResolver.Resolution resolved = found.without(lost);
         boolean valid = resolved.problems().isEmpty();
         Verdict ready =
                 valid
@@ -93,7 +95,11 @@ public final class PlanReadiness {
                 history,
                 null,
                 valid ? RtoForecast.withoutApprovals(emergency, samples).orElse(null) : null,
-                null);
+                null,
+                Stream.concat(lost.stream(), resolved.groups().stream())
+                        .sorted()
+                        .limit(RecoveryPlanSpec.MAX_GROUPS)
+                        .toList());
     }
 
     private static Set<String> names(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {

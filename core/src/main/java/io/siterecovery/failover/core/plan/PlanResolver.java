@@ -9,6 +9,7 @@ import io.siterecovery.model.RecoveryPlanSpec.Selector;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
 import io.siterecovery.model.RecoveryPlanSpec.When;
+import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +36,35 @@ public final class PlanResolver {
 
         public int groupCount() {
             return plan.stages().stream().mapToInt(stage -> stage.namedGroups().size()).sum();
+        }
+
+        List<String> groups() {
+            return plan.stages().stream()
+                    .flatMap(stage -> stage.namedGroups().stream())
+                    .map(RunDraft::stepName)
+                    .toList();
+        }
+
+        /** The groups that the same plan had, and that a site may have taken with it. */
+        List<String> lost(RecoveryPlanStatus before, long generation, Inventory inventory) {
+            if (inventory.bothSites()
+                    || before.groups() == null
+                    || !Long.valueOf(generation).equals(before.observedGeneration())) {
+                return List.of();
+            }
+            Set<String> found = Set.copyOf(groups());
+            return before.groups().stream().filter(group -> !found.contains(group)).toList();
+        }
+
+        Resolution without(List<String> lost) {
+            if (lost.isEmpty()) {
+                return this;
+            }
+            String problem =
+                    "spec.stages: the plan included %s before a site became unreachable. Label or recreate these groups at the other site, or fail them over separately"
+                            .formatted(Lists.first(lost, ", "));
+            return new Resolution(
+                    plan, Stream.concat(Stream.of(problem), problems.stream()).toList());
         }
 
         public String message() {

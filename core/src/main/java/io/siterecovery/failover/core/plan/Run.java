@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A RecoveryRun as it is stored. */
@@ -226,6 +227,13 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
                         ? hook.name()
                         : hook.name().substring(0, 30) + CopyNames.apart(hook.name()).suffix();
         return namespace + "/" + childName(step, attempt);
+    }
+
+    /** Whether the Failover is that of one of the step's attempts. */
+    boolean isChild(RecoveryRunStatus.Step step, String failover) {
+        return IntStream.rangeClosed(1, step.attempt())
+                .mapToObj(attempt -> childName(GroupId.parse(step.name()), attempt))
+                .anyMatch(failover::equals);
     }
 
     private String childName(String step, int attempt) {

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.plan;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.GroupOutcome;
 import io.siterecovery.model.PlanOutcome;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -147,6 +148,10 @@ final class RunDraft {
         return phase;
     }
 
+    boolean hasEnded() {
+        return result != null;
+    }
+
     void enter(Phase next, String text) {
         phase = next;
         message = text;
@@ -181,8 +186,28 @@ final class RunDraft {
         steps().stream()
                 .filter(step -> !isDone(step))
                 .forEach(step -> skip(step, "the run has ended"));
+        skipAfterRollback("there was no rollback");
         result = outcome;
         enter(last, text);
+    }
+
+    /** Records the steps after a rollback that have not begun, and returns their names. */
+    List<String> skipAfterRollback(String why) {
+        List<String> names =
+                Optional.ofNullable(plan).stream()
+                        .flatMap(stored -> stored.resolved().stepsAfterRollback().stream())
+                        .map(RecoveryPlanSpec.Step::name)
+                        .filter(
+                                name ->
+                                        find(name)
+                                                .filter(step -> step.state() != StepState.PENDING)
+                                                .isEmpty())
+                        .toList();
+        for (String name : names) {
+            add(name, null);
+            skip(step(name), "not run: " + why);
+        }
+        return names;
     }
 
     List<Step> steps() {

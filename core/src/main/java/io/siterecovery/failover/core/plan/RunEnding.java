@@ -24,6 +24,23 @@ final class RunEnding {
     static void recovered(RunDraft draft, List<Step> missing) {
         Run run = draft.run;
         String early = draft.failure == null ? "" : draft.failure + "; ";
+        if (!missing.isEmpty()
+                && draft.failure != null
+                && draft.groups().stream().anyMatch(step -> step.overtakenBy() != null)) {
+            List<Step> recovered =
+                    draft.groups().stream().filter(step -> !missing.contains(step)).toList();
+            draft.end(
+                    Phase.FAILED,
+                    Result.PARTIAL,
+                    "%s%d of %d groups had been recovered on %s%s. To see where they are now, run: pgctl status"
+                            .formatted(
+                                    early,
+                                    recovered.size(),
+                                    draft.groups().size(),
+                                    run.target(),
+                                    recovered.isEmpty() ? "" : ": " + Lists.names(recovered)));
+            return;
+        }
         if (missing.isEmpty() && !run.unresolved().isEmpty()) {
             draft.end(
                     Phase.FAILED,
@@ -83,11 +100,21 @@ final class RunEnding {
 
     static void rolledBack(RunDraft draft, List<Step> stranded, Source source) {
         Run run = draft.run;
+        List<String> notRun =
+                draft.skipAfterRollback(
+                        stranded.isEmpty()
+                                ? "an emergency run took over"
+                                : "not all groups are running on " + run.source());
+        String hooks =
+                notRun.isEmpty()
+                        ? ""
+                        : ". These afterRollback steps were not run: " + Lists.first(notRun, ", ");
         if (stranded.isEmpty()) {
             draft.end(
                     Phase.FAILED,
                     Result.ROLLED_BACK,
-                    "all groups were rolled back to %s: %s".formatted(run.source(), draft.failure));
+                    "all groups were rolled back to %s: %s%s"
+                            .formatted(run.source(), draft.failure, hooks));
             return;
         }
         String next =
@@ -98,8 +125,9 @@ final class RunEnding {
         draft.end(
                 Phase.FAILED,
                 Result.PARTIAL,
-                "%s. These groups are not running on %s: %s. %s"
-                        .formatted(draft.failure, run.source(), Lists.names(stranded), next));
+                "%s. These groups are not running on %s: %s%s. %s"
+                        .formatted(
+                                draft.failure, run.source(), Lists.names(stranded), hooks, next));
     }
 
     private RunEnding() {}

@@ -49,14 +49,16 @@ public record RunObservation(
      * @param settled all its VMs run at the active site, except those that are meant to be off
      * @param busy an unfinished Failover that does not give way has the group's lock
      * @param reachability empty if the group has nothing to check
+     * @param owned empty if the group has no GroupOwnership
      */
     public record GroupState(
             Optional<ClusterId> activeSite,
             boolean settled,
             boolean busy,
-            Optional<Reachability> reachability) {
+            Optional<Reachability> reachability,
+            Optional<Owned> owned) {
         public GroupState(Optional<ClusterId> activeSite, boolean settled, boolean busy) {
-            this(activeSite, settled, busy, Optional.empty());
+            this(activeSite, settled, busy, Optional.empty(), Optional.empty());
         }
 
         boolean isAt(ClusterId site) {
@@ -67,6 +69,14 @@ public record RunObservation(
             return settled && isAt(site);
         }
     }
+
+    /**
+     * What a GroupOwnership says about its last change.
+     *
+     * @param claimed false once the group has been deleted
+     * @param lastFailover the name of the last Failover that had the lock
+     */
+    public record Owned(long epoch, boolean claimed, Optional<String> lastFailover) {}
 
     /** Whether the run's source site is reachable. */
     public sealed interface Source {

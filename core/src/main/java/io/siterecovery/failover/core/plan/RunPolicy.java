@@ -34,6 +34,7 @@ public final class RunPolicy {
     private final ActionSteps actions;
     private final RoomSteps room;
     private final Answers answers;
+    private final Overtaking overtaking;
 
     private RunPolicy(Run run, RunObservation observed) {
         this.run = run;
@@ -45,6 +46,7 @@ public final class RunPolicy {
         this.actions = new ActionSteps(draft, observed);
         this.room = new RoomSteps(draft, observed);
         this.answers = new Answers(draft, actions);
+        this.overtaking = new Overtaking(draft, observed, groups);
     }
 
     public static RunDecision decide(Run run, RunObservation observed) {
@@ -72,6 +74,7 @@ public final class RunPolicy {
         }
         stages.observe();
         actions.observe();
+        overtaking.check();
         emergencies.forEach(this::giveWay);
         // Phases only lead forward, so this ends. One write stores all that needed no waiting.
         Phase before;
@@ -79,6 +82,7 @@ public final class RunPolicy {
             before = draft.phase();
             advance();
         } while (Unattended.skipWaits(draft) || draft.phase() != before);
+        overtaking.remember();
         GroupOutcomes.record(draft, observed);
         List<RunEffect> effects =
                 Stream.of(stages.effects(), actions.effects(), draft.batches())
@@ -218,6 +222,10 @@ public final class RunPolicy {
                                 .formatted(stage.name(), run.source()));
                 return;
             }
+            if (draft.failure != null) {
+                draft.enter(Phase.ROLLING_BACK, "");
+                return;
+            }
         }
         commit();
     }
@@ -271,7 +279,11 @@ public final class RunPolicy {
                 .filter(step -> step.awaitsDecision() && draft.failure == null)
                 .findFirst()
                 .ifPresentOrElse(
-                        step -> draft.enter(Phase.WAITING, answers.request(step)),
+                        step ->
+                                draft.enter(
+                                        Phase.WAITING,
+                                        groups.split().map(split -> split + ". ").orElse("")
+                                                + answers.request(step)),
                         () -> draft.enter(phase, activity));
     }
 
@@ -291,9 +303,18 @@ public final class RunPolicy {
     private void rollBack() {
         for (Stage stage : run.plan().stages()) {
             if (!groups.rollBack(stage)) {
-                rollingBack("rolling back stage %s to %s".formatted(stage.name(), run.source()));
+                rollingBack(
+                        "rolling back stage %s to %s, and waiting for %s"
+                                .formatted(
+                                        stage.name(),
+                                        run.source(),
+                                        Lists.first(groups.unfinished(), ", ")));
                 return;
             }
+        }
+        if (!groups.unfinished().isEmpty()) {
+            rollingBack("waiting for " + Lists.first(groups.unfinished(), ", "));
+            return;
         }
         List<Step> stranded = groups.notReturned();
         // An emergency needs the room, and must not have its hooks undone.

@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.PlanResolver.Resolution;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
+import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Force;
@@ -82,7 +83,7 @@ public final class RunStart {
                                 fact ->
                                         ResourceJson.read(
                                                 "spec", fact.spec(), RecoveryPlanSpec.class));
-        Resolution resolved =
+        Resolution found =
                 plan.map(
                                 spec ->
                                         PlanResolver.resolve(
@@ -91,6 +92,8 @@ public final class RunStart {
                                                 PlanResolver.appliesTo(
                                                         spec, run.type(), target, inventory)))
                         .orElseGet(() -> PlanResolver.allGroups(source, inventory));
+        Resolution resolved =
+                observed.plan().map(fact -> found.without(lost(found, fact))).orElse(found);
         boolean namesAll =
                 plan.filter(
                                 spec ->
@@ -139,6 +142,13 @@ public final class RunStart {
         return checkApprovals(included)
                 .flatMap(this::refuse)
                 .or(() -> accept(included, source, target));
+    }
+
+    private List<String> lost(Resolution found, CustomResourceFact plan) {
+        return found.lost(
+                ResourceJson.read("status", plan.status(), RecoveryPlanStatus.class),
+                plan.meta().generation(),
+                inventory);
     }
 
     private Optional<String> checkRequest() {

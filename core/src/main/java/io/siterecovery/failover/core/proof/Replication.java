@@ -172,7 +172,7 @@ public record Replication(
             return state.volumes().stream().anyMatch(v -> !v.disk().is(DISKLESS));
         }
 
-        boolean isInUse() {
+        public boolean isInUse() {
             return state.role().is(PRIMARY)
                     || state.volumes().stream().anyMatch(v -> Boolean.TRUE.equals(v.open()));
         }

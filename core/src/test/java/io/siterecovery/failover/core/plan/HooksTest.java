@@ -210,7 +210,7 @@ class HooksTest extends RunScene {
 
         exit("drain", 0);
 
-        assertThat(progress()).isEqualTo("Failed RolledBack: Succeeded Skipped Skipped");
+        assertThat(progress()).isEqualTo("Failed RolledBack: Succeeded Skipped Skipped Skipped");
     }
 
     @Test

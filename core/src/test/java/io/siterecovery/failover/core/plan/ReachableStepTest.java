@@ -55,7 +55,8 @@ class ReachableStepTest extends RunScene {
                         Optional.of(WEST),
                         true,
                         false,
-                        Optional.of(new Reachability(reason, "why"))));
+                        Optional.of(new Reachability(reason, "why")),
+                        Optional.empty()));
         reconcile();
     }
 }

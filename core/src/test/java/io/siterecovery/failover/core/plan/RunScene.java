@@ -62,6 +62,8 @@ abstract class RunScene {
     boolean sitesRespond = true;
     Optional<Room> room = Optional.of(Room.EMPTY);
     boolean listed = true;
+    boolean bothSites = true;
+    String planStatus = "{}";
     boolean restored;
     boolean approversVerified = true;
     Optional<String> requester = Optional.of("alice");
@@ -91,7 +93,8 @@ abstract class RunScene {
                         name ->
                                 Stream.of(EAST, WEST)
                                         .filter(site -> site.name().equals(name))
-                                        .findFirst());
+                                        .findFirst(),
+                        bothSites);
         Optional<CustomResourceFact> plan =
                 Optional.ofNullable(request.spec().plan())
                         .filter("shop"::equals)
@@ -101,6 +104,7 @@ abstract class RunScene {
                                                 name,
                                                 Map.of(),
                                                 json("{'stages':[" + stages + "]" + extras + "}")));
+        plan.ifPresent(fact -> ((ObjectNode) fact.status()).setAll(json(planStatus)));
         return RunStart.decide(
                 request,
                 new RunStart.Observed(

@@ -91,6 +91,23 @@ class RunStartTest extends RunScene {
     }
 
     @Test
+    void an_emergency_names_a_group_that_its_selector_lost_with_the_site() {
+        planStatus = "{'observedGeneration':1,'groups':['shop/db','shop/web','shop/cart']}";
+        start("'type':'emergency'");
+        assertThat(run.unresolved()).as("with both sites listed, the group is gone").isEmpty();
+
+        bothSites = false;
+        start("'type':'emergency'");
+        end(DB, "Completed");
+        end(WEB, "Completed");
+
+        assertThat(progress()).startsWith("Failed Partial");
+        assertThat(run.status().message())
+                .contains("the plan included shop/cart")
+                .doesNotContain("all groups");
+    }
+
+    @Test
     void an_emergency_without_any_group_is_refused() {
         stages = FRONT.replace("tier", "tear");
 

@@ -40,6 +40,7 @@ final class FailoverConditions {
 
     private static final String OVERRIDDEN = "SafetyOverridden";
     private static final String HELD = "Held";
+    private static final String WAS_HELD = "VerifiedWhileHeld";
     private static final String CONFIRMED = "Confirmed";
 
     private static final String CLIENT_PREFIX = " (requested through ";
@@ -83,7 +84,23 @@ final class FailoverConditions {
                 .map(Condition::lastTransitionTime);
     }
 
+    static boolean wasHeld(FailoverStatus status) {
+        return status.conditions() != null
+                && status.conditions().stream().anyMatch(c -> c.type().equals(WAS_HELD));
+    }
+
     private void update(FailoverState next, Progress progress, String source) {
+        FailoverPlan plan = FailoverStatuses.planOf(next);
+        if (plan != null && plan.wasHeld() && !(next instanceof RollingBack)) {
+            set(
+                    WAS_HELD,
+                    "True",
+                    "Verified",
+                    "%s has all data, so the failover can finish without %s"
+                            .formatted(plan.target(), plan.source()));
+        } else {
+            all.remove(WAS_HELD);
+        }
         if (next instanceof Proving s && s.held()) {
             set(HELD, "True", "Verified", "waiting until spec.hold is cleared");
         } else {

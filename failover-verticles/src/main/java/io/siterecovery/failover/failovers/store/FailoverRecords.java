@@ -230,7 +230,8 @@ public final class FailoverRecords {
                 required("startedAt", status.startedAt()),
                 limits,
                 leftBehind(operation),
-                Set.copyOf(Objects.requireNonNullElse(operation.recalled(), List.<String>of())));
+                Set.copyOf(Objects.requireNonNullElse(operation.recalled(), List.<String>of())),
+                FailoverConditions.wasHeld(status));
     }
 
     private static List<NotRecovered> leftBehind(Operation operation) {

@@ -295,6 +295,7 @@ final class ChangeDetector {
                 && is != null
                 && was.meta().uid().equals(is.meta().uid())
                 && was.spec().equals(is.spec())
+                && Objects.equals(was.labels(), is.labels())
                 && was.meta().annotations().equals(is.meta().annotations());
     }
 

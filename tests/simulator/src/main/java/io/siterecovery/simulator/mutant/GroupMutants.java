@@ -274,6 +274,7 @@ final class GroupMutants {
             case GroupEffect.UpdateCopy c -> "update" + c.cluster() + c.resourceVersion();
             case GroupEffect.Settle s -> "settle" + s.cluster() + s.seen().meta().resourceVersion();
             case GroupEffect.RecordOrigin c -> "origin" + c.cluster() + c.resourceVersion();
+            case GroupEffect.RecordLabels c -> "labels" + c.cluster() + c.resourceVersion();
             case GroupEffect.SealCopy c -> "seal" + c.cluster() + c.uid();
             case GroupEffect.DeleteCopy c -> "delete" + c.cluster() + c.uid();
             case GroupEffect.WriteStatus s -> s.toString();

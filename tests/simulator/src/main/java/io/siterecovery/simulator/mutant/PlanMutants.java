@@ -201,12 +201,49 @@ final class PlanMutants {
                                                         "test-" + spec.protectionGroupRef().name()))
                                         : effect),
                 Mutant.seeing(
+                        "forward-needs-source",
+                        "a held Failover needs the source again",
+                        observed ->
+                                observed.fence() == Observation.Fence.HOLDS
+                                        ? with(
+                                                observed,
+                                                Observation::fence,
+                                                Observation.Fence.REACTIVE)
+                                        : observed),
+                seeing(
+                        "seen-no-epoch",
+                        "a run does not notice that others have moved a group",
+                        PlanMutants::withoutEpochs),
+                running(
+                        "recorded-only-what-ran",
+                        "a step that has not run is left out of the record",
+                        PlanMutants::withoutUndrain),
+                Mutant.seeing(
                         "rescue-hold-stays",
                         "a held Failover does not give way to an emergency",
                         observed ->
                                 observed.hold() == Observation.Hold.PREEMPTED
                                         ? with(observed, Observation::hold, Observation.Hold.SET)
                                         : observed));
+    }
+
+    private static RunObservation withoutEpochs(RunObservation observed) {
+        return with(
+                observed,
+                RunObservation::groups,
+                group -> with(observed.groups().apply(group), GroupState::owned, Optional.empty()));
+    }
+
+    private static RunDecision withoutUndrain(Decisions sound, Run run, RunObservation observed) {
+        RunDecision decision = sound.run(run, observed);
+        List<RecoveryRunStatus.Step> steps =
+                run.with(decision.next()).steps().stream()
+                        .filter(step -> !step.name().equals("undrain") || step.attempt() > 0)
+                        .toList();
+        return with(
+                decision,
+                RunDecision::next,
+                with(decision.next(), RecoveryRunStatus::steps, steps));
     }
 
     private static RunObservation withResumedVms(RunObservation observed) {

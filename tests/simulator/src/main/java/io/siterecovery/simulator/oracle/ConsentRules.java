@@ -9,6 +9,8 @@ import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -19,6 +21,7 @@ final class ConsentRules {
     private final World world;
     private final StoredState truth;
     private final ActionRules actions;
+    private final Set<String> held = new HashSet<>();
     private final BiConsumer<String, String> found;
 
     ConsentRules(
@@ -31,6 +34,9 @@ final class ConsentRules {
 
     void landed(Change change) {
         Stored created = change.now();
+        if (created != null && created.at("spec", "hold").asBoolean()) {
+            held.add(created.uid());
+        }
         if (created != null
                 && change.before() == null
                 && change.author().human()
@@ -77,6 +83,7 @@ final class ConsentRules {
                                 switch (action) {
                                     case REGAIN_QUORUM ->
                                             isConfirmed(group, request, replica)
+                                                            || isEvacuated(group, request, replica)
                                                     ? ""
                                                     : "no user has confirmed a failover to this site";
                                     case RELEASE_FROZEN_SOURCE ->
@@ -108,6 +115,32 @@ final class ConsentRules {
                                         && !f.at("spec", "dryRun").asBoolean()
                                         && f.text("spec", "targetCluster").equals(replica.site()))
                 .isPresent();
+    }
+
+    /** A released hold needs no confirmation, if the other site really keeps the VMs off. */
+    private boolean isEvacuated(Group group, DrbdActionRequest request, Replica replica) {
+        String source = replica.site().equals(World.WEST) ? World.EAST : World.WEST;
+        return world.at(World.QUORUM)
+                        .list(ResourceKind.FAILOVER, null)
+                        .filter(f -> f.uid().equals(request.operation()) && isFor(group, f))
+                        .filter(f -> f.text("spec", "targetCluster").equals(replica.site()))
+                        .anyMatch(f -> held.contains(f.uid()) && !f.at("spec", "hold").asBoolean())
+                && world.at(source).admission().inForce(group.namespace())
+                && group.machines().stream()
+                        .allMatch(
+                                vm ->
+                                        truth.listed(source, vm.namespace(), vm.name())
+                                                && world.at(source)
+                                                        .get(
+                                                                ResourceKind.VIRTUAL_MACHINE,
+                                                                vm.namespace(),
+                                                                vm.name())
+                                                        .map(WriteRules::halted)
+                                                        .orElse(true)
+                                                && world.kubeVirt(source)
+                                                        .guest(vm)
+                                                        .map(Guest::isOff)
+                                                        .orElse(true));
     }
 
     private boolean wasToldToStop(Guest guest) {

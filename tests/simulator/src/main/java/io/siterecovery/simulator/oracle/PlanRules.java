@@ -40,6 +40,7 @@ public final class PlanRules {
         this.found = found;
         this.groups = world.layout().groups();
         quorum.listen(this::written);
+        quorum.listen(new RunRules(world, found)::written);
         world.servers().forEach(server -> server.listen(this::hookStarted));
     }
 

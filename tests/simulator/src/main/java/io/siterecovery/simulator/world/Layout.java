@@ -88,6 +88,25 @@ public record Layout(
         return plain().with(List.of("prod"), all).emptied();
     }
 
+    /** The same with a tie-breaker at the first site, so that the second has no quorum alone. */
+    public Layout withQuorumAtEast() {
+        return new Layout(
+                deployments,
+                groups,
+                2,
+                westNodes,
+                eastReplicas,
+                westReplicas,
+                new DrbdResource.Options(false, true),
+                eastPolicies,
+                westPolicies,
+                unclear,
+                automatic,
+                World.EAST,
+                bare,
+                access);
+    }
+
     /** A random layout. */
     public static Layout any(RandomSource random) {
         boolean two = random.chance(0.15);

@@ -137,7 +137,7 @@ public final class CopyOrigin {
                 .map(uid -> new SealCopy(site.cluster(), uid));
     }
 
-    private static boolean isListed(GroupObservation observed, Definition original) {
+    static boolean isListed(GroupObservation observed, Definition original) {
         return original.at()
                 .flatMap(observed::site)
                 .map(Site::known)

@@ -31,6 +31,7 @@ public sealed interface GroupEffect {
             case UpdateCopy e -> Optional.of(e.cluster());
             case Settle e -> e.cluster();
             case RecordOrigin e -> Optional.of(e.cluster());
+            case RecordLabels e -> Optional.of(e.cluster());
             case DeleteCopy e -> Optional.of(e.cluster());
             case SealCopy e -> Optional.of(e.cluster());
             case WriteStatus e -> e.cluster();
@@ -189,6 +190,10 @@ public sealed interface GroupEffect {
      * @param origin empty: the object becomes the original
      */
     record RecordOrigin(ClusterId cluster, String resourceVersion, Optional<String> origin)
+            implements GroupEffect {}
+
+    /** Records the labels of the original on its copy; {@code note} is empty if it has none. */
+    record RecordLabels(ClusterId cluster, String resourceVersion, String note)
             implements GroupEffect {}
 
     /** Records a copy's UID, to prove later that the control plane created this exact object. */

@@ -26,6 +26,7 @@ import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -107,12 +108,17 @@ public record GroupObservation(
      * @param at cluster on which the definition was created; empty for {@code dr-<d>}
      * @param origin that cluster as a {@link
      *     io.siterecovery.failover.core.group.membership.CopyOrigin}; empty if it is not known
+     * @param labels those by which plans select the group
      */
     public record Definition(
-            Optional<ClusterId> at, ObjectMeta meta, ProtectionGroupSpec spec, String origin) {
+            Optional<ClusterId> at,
+            ObjectMeta meta,
+            ProtectionGroupSpec spec,
+            String origin,
+            Map<String, String> labels) {
 
         public Definition(Optional<ClusterId> at, ObjectMeta meta, ProtectionGroupSpec spec) {
-            this(at, meta, spec, "");
+            this(at, meta, spec, "", Map.of());
         }
 
         public boolean paused() {
