@@ -14,10 +14,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.Config;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.Estate.Draft;
+import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -110,6 +115,39 @@ class AdviceTest {
                                 .next())
                 .map(Advice.NextStep::command)
                 .contains(RECOVER);
+    }
+
+    @Test
+    void a_run_that_waits_with_all_remaining_groups_gives_the_only_next_step() throws IOException {
+        Overview lost =
+                overview(
+                        unreachable(PRIMARY),
+                        answers(DR, group("web", "cluster1").vm("Stopped")),
+                        PRIMARY_DOWN);
+        Config neverCalled = Config.empty();
+        neverCalled.setMasterUrl("http://127.0.0.1");
+        JsonNode run =
+                ResourceJson.mapper()
+                        .readTree(
+                                """
+            {"metadata":{"namespace":"dr-prod","name":"shop-1"},
+             "spec":{"plan":"shop","type":"planned","targetCluster":"dr"},
+             "status":{"phase":"Waiting","committedAt":"2026-01-01T00:00:00Z",
+              "sourceCluster":"cluster1","targetCluster":"cluster2",
+              "message":"dba is waiting for admin. Create a RecoveryDecision with step: dba, attempt: 1 and action: Approve or Reject",
+              "steps":[{"name":"staging/web","state":"Held","attempt":1}]}}
+            """);
+        SiteCatalog catalog = new SiteCatalog(lost);
+        catalog.add(new StoredRun(new ApiServer("cluster3", neverCalled, Duration.ZERO), run));
+
+        List<Advice> findings = Advice.of(lost, catalog);
+
+        assertThat(findings)
+                .extracting(Advice::message)
+                .contains("Run shop-1 of plan shop: dba is waiting for admin");
+        assertThat(findings.stream().flatMap(one -> one.next().stream()))
+                .map(Advice.NextStep::command)
+                .containsExactly("pgctl plan approve shop-1");
     }
 
     @Test
