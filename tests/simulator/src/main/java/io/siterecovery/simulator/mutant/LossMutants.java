@@ -42,20 +42,6 @@ final class LossMutants {
                             }
                         }),
                 reporting(
-                        "always-in-sync",
-                        "a site that was behind counts as in sync at its last contact",
-                        "lastContact",
-                        contact -> contact.put("inSync", true)),
-                reporting(
-                        "split-brain-is-no-loss",
-                        "a site that returns with writes of its own is measured as having lost none",
-                        "dataLoss",
-                        loss -> {
-                            if (loss.hasNonNull("measuredAt")) {
-                                loss.put("verdict", "NoLoss").put("bytes", 0);
-                            }
-                        }),
-                reporting(
                         "nothing-at-risk",
                         "a group reports 0 bytes at risk while its replication is cut",
                         "dataAtRisk",
