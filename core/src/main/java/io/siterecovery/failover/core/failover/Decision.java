@@ -29,7 +29,7 @@ public record Decision(FailoverState next, List<Effect> effects) {
                     case StoppingVms s -> s.plan().isEmergency();
                     case RollingBack s -> s.plan().isEmergency();
                     // A report of a lost quorum may count only after the next heartbeat.
-                    case StartingVms s -> s.plan().isConfirmed();
+                    case StartingVms s -> s.plan().mayPromote();
                     case Pending _, Closing _, RemovingTaints _, Finished _ -> false;
                 };
         return readsAgents
