@@ -115,8 +115,20 @@ record SiteLink(
                 && hasTargetDisk()
                 && !layoutAllows
                 && !seenAlone
+                && !bypassedAReplica()
                 && !hidesWrites()
                 && !anyInconsistent();
+    }
+
+    /**
+     * Whether the source last wrote to one replica of the target, but not to another usable one.
+     */
+    private boolean bypassedAReplica() {
+        List<NodeReport> usable = mayStartVms(reporting(targets)).toList();
+        return writers().stream()
+                .filter(writer -> linksToTarget(writer).anyMatch(SiteLink::isConnected))
+                .flatMap(writer -> links(writer, usable))
+                .anyMatch(peer -> !isConnected(peer) && outOfSync(peer) > 0);
     }
 
     /** Reports of a lost site can be lost with Kafka's data. */

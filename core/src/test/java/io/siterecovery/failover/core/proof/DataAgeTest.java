@@ -73,6 +73,26 @@ class DataAgeTest {
                 .isEqualTo(NOW.minusSeconds(60 + 30));
     }
 
+    @Test
+    void a_quorum_proves_no_loss_only_if_the_source_wrote_to_every_usable_replica() {
+        SampleReplica primary = new SampleReplica(SOURCE, "s1", "n2", "n3");
+        primary.role = Role.PRIMARY;
+        var targets =
+                List.of(
+                        new SampleReplica(TARGET, "n2", "s1", "n3").report(),
+                        new SampleReplica(TARGET, "n3", "s1", "n2").report());
+        assertThat(
+                        new SiteLink(List.of(primary.report()), targets, Freshness.PROOF, NOW)
+                                .sourceCouldNotWriteAlone())
+                .isTrue();
+
+        primary.to("n2").down(CONNECTING).outOfSync = 8192;
+        assertThat(
+                        new SiteLink(List.of(primary.report()), targets, Freshness.PROOF, NOW)
+                                .sourceCouldNotWriteAlone())
+                .isFalse();
+    }
+
     private static Instant lastInSync(SampleReplica primary) {
         var targets =
                 List.of(
