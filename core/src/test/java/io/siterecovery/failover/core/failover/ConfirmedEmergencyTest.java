@@ -11,9 +11,11 @@ import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static io.siterecovery.failover.core.Fixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
@@ -164,6 +166,9 @@ class ConfirmedEmergencyTest extends FailoverScene {
 
     private static DrbdResourceState unsure(DrbdResourceState s) {
         Volume unsure = new Volume(0, Word.of(DiskState.CONSISTENT), false, false, 1L << 30, 0L);
-        return Fixtures.volume(Fixtures.mayPromote(s, false), unsure);
+        DrbdResourceState alone =
+                Fixtures.peer(
+                        s, p -> Fixtures.peer(p, ConnectionState.CONNECTING, Role.UNKNOWN, 0L));
+        return Fixtures.volume(Fixtures.mayPromote(alone, false), unsure);
     }
 }
