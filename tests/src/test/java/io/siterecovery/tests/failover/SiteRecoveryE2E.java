@@ -69,6 +69,9 @@ class SiteRecoveryE2E {
             in.world.powerOn("cluster1");
             primaryIsOff = false;
             awaitPrimary("Healthy");
+            // The sandbox's hung guest would outlast the power cut. Its VMI may be gone already.
+            in.primary.run(
+                    "annotate", "vmi", "vm-database", "-n", "default", WorkloadPlayers.HANGS + "-");
             Kubectl.Answer back = pgctl.type("failback --all --yes");
             assertThat(back.code()).as(back.text()).isZero();
             assertThat(back.text()).contains("7 of 7 VMs failed back");
