@@ -42,7 +42,7 @@ class SiteRecoveryE2E {
     private static final List<String> WEB = List.of("production/web-vm-1", "production/web-vm-2");
     private static final List<String> WITHOUT_PLAN = List.of("production/database-primary");
 
-    private final FailoverWorld in = new FailoverWorld(EmbeddedWorld::start);
+    private final FailoverWorld in = new FailoverWorld(EmbeddedWorld::onboarded);
     private final PgctlPrompt pgctl = new PgctlPrompt(in.world);
     private final PlanRuns runs = new PlanRuns(in.quorum);
     private boolean primaryIsOff;
