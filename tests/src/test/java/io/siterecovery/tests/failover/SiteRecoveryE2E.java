@@ -55,6 +55,7 @@ class SiteRecoveryE2E {
 
     @BeforeAll
     void the_example_plan_is_in_place() {
+        in.world.setDrbdActions("prod", "Agent");
         in.primary.ok("apply", "-f", EXAMPLE + "shop-groups.yaml");
         in.primary.apply(FailoverWorld.group(CANONICAL, "production", "rest", "database-primary"));
         awaitReady();
