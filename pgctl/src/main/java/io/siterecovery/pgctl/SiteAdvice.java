@@ -3,7 +3,6 @@ package io.siterecovery.pgctl;
 import static io.siterecovery.pgctl.StatusCommand.count;
 
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
-import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.ArrayList;
@@ -103,19 +102,10 @@ record SiteAdvice(SiteCatalog catalog) implements Advisor {
                                         count(stranded.size(), "group"),
                                         Advice.names(stranded, Group::id),
                                         plans(stranded)));
-        // The run's own finding gives the next step for the groups that it is waiting with.
+        // An open run's own finding gives the next step for the groups that it is recovering.
         Route route = new Route.From(site.name(), null, true);
         List<Group> remaining =
-                stranded.stream()
-                        .filter(
-                                group ->
-                                        catalog.runOf(group, route)
-                                                .filter(
-                                                        run ->
-                                                                run.status().phase()
-                                                                        == Phase.WAITING)
-                                                .isEmpty())
-                        .toList();
+                stranded.stream().filter(group -> catalog.runOf(group, route).isEmpty()).toList();
         return overview.canFailOver() ? withRecovery(advice, overview, site, remaining) : advice;
     }
 

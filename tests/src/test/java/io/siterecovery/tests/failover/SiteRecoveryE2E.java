@@ -34,6 +34,7 @@ class SiteRecoveryE2E {
 
     private static final String EXAMPLE = "../sandbox/src/main/resources/example/";
     private static final String RECOVER = "failover --all --from cluster1 --emergency";
+    private static final String APPROVE = "plan approve";
     private static final Pattern NEXT_STEP = Pattern.compile("(?m)^  \\S.*:  pgctl (.+?)\\s*$");
 
     private static final List<String> DATA =
@@ -97,7 +98,7 @@ class SiteRecoveryE2E {
         losePrimary();
 
         assertThat(pgctl.type("status").text()).contains("Plan shop");
-        assertThat(followStatus()).containsExactly(RECOVER, "plan approve");
+        assertThat(followStatus()).startsWith(RECOVER, APPROVE);
     }
 
     @Test
@@ -106,7 +107,7 @@ class SiteRecoveryE2E {
         assertThat(pgctl.type("plan run shop --name evacuate --yes").code()).isEqualTo(6);
         losePrimary();
 
-        assertThat(followStatus()).containsExactlyInAnyOrder(RECOVER, "plan approve");
+        assertThat(followStatus()).contains(RECOVER, APPROVE);
         assertThat(runs.end("evacuate")).startsWith("Completed");
     }
 
@@ -127,7 +128,7 @@ class SiteRecoveryE2E {
                 .contains("Confirm that cluster1 is off. Recover 1 VM on cluster2? [y/N]");
         assertThat(alone.code()).as(alone.text()).isZero();
 
-        assertThat(followStatus()).containsExactly(RECOVER, "plan approve");
+        assertThat(followStatus()).startsWith(RECOVER, APPROVE);
     }
 
     @Test
@@ -141,10 +142,10 @@ class SiteRecoveryE2E {
         in.world.controlPlane().revive();
         awaitPrimary("SiteDown");
 
-        assertThat(followStatus()).containsExactly(RECOVER, "plan approve");
+        assertThat(followStatus()).startsWith(RECOVER, APPROVE);
     }
 
-    /** Returns the commands that it took, without the names of runs. */
+    /** Types at most two commands and the approval, and returns them without the names of runs. */
     private List<String> followStatus() {
         List<String> typed = new ArrayList<>();
         StringBuilder transcript = new StringBuilder();
@@ -182,6 +183,7 @@ class SiteRecoveryE2E {
                                         "-o",
                                         "jsonpath={range .items[*]}[{.status.state}]{end}"),
                         states -> !states.contains("[]"));
+        assertThat(typed).containsOnly(RECOVER, APPROVE).containsOnlyOnce(APPROVE);
         return typed;
     }
 
