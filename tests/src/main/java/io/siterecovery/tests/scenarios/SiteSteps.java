@@ -16,7 +16,7 @@ final class SiteSteps {
 
     /** {@code explain} and {@code watch} only print. */
     private static final Pattern NEXT_STEP =
-            Pattern.compile("(?m):\\s+pgctl (?!explain |watch )(.*)$");
+            Pattern.compile("(?m)^(.*):\\s+pgctl (?!explain |watch )(.*)$");
 
     private final Trial trial;
     private final Testbed bed;
@@ -153,9 +153,16 @@ final class SiteSteps {
         NEXT_STEP
                 .matcher(status[0])
                 .results()
-                .forEach(step -> succeed(step.group(1) + " --accept-loss"));
+                .forEach(step -> succeed(step.group(2) + answers(step.group(1))));
         trial.awaitWrites(Site.DR, _ -> true);
         trial.until("finished", trial::unfinished);
+    }
+
+    /** Without a terminal, flags answer pgctl's question. Only what it asks for is confirmed. */
+    private String answers(String advice) {
+        return advice.contains("Make sure that " + primary + " is off")
+                ? " --accept-loss --force"
+                : " --accept-loss";
     }
 
     private List<OptionalLong> forcedPromotions() {
