@@ -36,9 +36,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class KilledRehearsalE2E {
 
     /**
-     * Limit from the moment when an instance is ready, or LINSTOR answers, until disks take writes.
+     * Less than the 150 s for which a call to LINSTOR can hang, so writes must resume without
+     * waiting for that call. The promised 5 s are checked in simulated time, by {@code
+     * WriteResumptionTest} and the simulator's rule Frozen, because here they depend on the
+     * machine's load.
      */
-    private static final Duration MAX_AFTER_RETURN = Duration.ofSeconds(5);
+    private static final Duration MAX_AFTER_RETURN = Duration.ofSeconds(30);
 
     private static final Duration OUTAGE = Duration.ofSeconds(8);
 
