@@ -29,7 +29,7 @@ sealed interface ReturningReplica {
     Duration MAX_GAP = LossMeasurement.WATCH_INTERVAL.multipliedBy(5).dividedBy(2);
 
     /**
-     * Not connected to the target.
+     * Not connected to the data that the target runs on.
      *
      * @param exact whether every write that it acknowledged was replicated or began a generation
      * @param suspect whether it has shown signs of writes of its own
@@ -64,22 +64,24 @@ sealed interface ReturningReplica {
                         .filter(target -> isCurrent(target, link))
                         .flatMap(target -> peers(target, List.of(replica)).stream())
                         .toList();
-        if (theirs.stream().anyMatch(peer -> peer.connection().is(CONNECTED))) {
+        if (hasRejoined(replica, targets, link)) {
             return watched.filter(away -> !away.suspect() && !showsWrites(replica, own))
                     .<ReturningReplica>map(away -> new Clean(away.exact()))
                     .orElseGet(Missed::new);
         }
         List<Peer> both = Stream.concat(own.stream(), theirs.stream()).toList();
-        if (both.stream()
-                .map(Peer::lastInSyncAt)
-                .anyMatch(at -> at != null && at.isAfter(movedAt))) {
+        boolean apart = theirs.stream().noneMatch(peer -> peer.connection().is(CONNECTED));
+        if (apart
+                && both.stream()
+                        .map(Peer::lastInSyncAt)
+                        .anyMatch(at -> at != null && at.isAfter(movedAt))) {
             return new Missed();
         }
         boolean exact =
                 before.map(away -> ((Away) away).exact()).orElseGet(() -> rolesAreKnown(link))
                         && isExact(link);
         boolean wrote = generations(own).anyMatch(Generation::hasOwnWrites);
-        if (hasFinalFigures(replica, own, link)) {
+        if (apart && hasFinalFigures(replica, own, link)) {
             long marked = own.stream().mapToLong(SiteLink::outOfSync).max().orElse(0);
             return wrote ? new Wrote(marked) : new Clean(exact);
         }
@@ -89,6 +91,25 @@ sealed interface ReturningReplica {
                 wrote
                         || both.stream().anyMatch(peer -> peer.connection().is(STAND_ALONE))
                         || before.filter(away -> ((Away) away).suspect()).isPresent());
+    }
+
+    /**
+     * Only a replica that has the target's writes would refuse the connection. One that was off
+     * during the failover accepts it, and takes the source's data. Without a Primary that has a
+     * disk, any replica may be the one with the writes.
+     */
+    private static boolean hasRejoined(
+            NodeReport replica, List<NodeReport> targets, SiteLink link) {
+        List<NodeReport> active =
+                targets.stream()
+                        .filter(target -> target.isInUse() && isCurrent(target, link))
+                        .toList();
+        return (active.isEmpty() ? targets : active)
+                .stream()
+                        .allMatch(
+                                target ->
+                                        isCurrent(target, link)
+                                                && LostPeers.isConnected(target, replica.node()));
     }
 
     private static boolean showsWrites(NodeReport replica, List<Peer> own) {

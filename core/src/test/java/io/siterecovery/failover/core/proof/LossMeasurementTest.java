@@ -70,6 +70,22 @@ class LossMeasurementTest {
     }
 
     @Test
+    void a_connection_to_a_replica_that_missed_the_failover_proves_nothing() {
+        SampleReplica stale = new SampleReplica(TARGET, "n4", "n1", "n2");
+        stale.to("n1").down(ConnectionState.CONNECTING);
+        replicas.add(stale);
+        observe(0);
+
+        stale.to("n1").connection = ConnectionState.CONNECTED;
+
+        assertThat(observe(0)).isEmpty();
+        target.role = Role.SECONDARY;
+        assertThat(observe(0)).as("nor while the VM is stopped").isEmpty();
+        reconnect();
+        assertThat(text()).isEqualTo("none (measured after the site returned)");
+    }
+
+    @Test
     void a_return_that_nobody_watched_proves_nothing() {
         reconnect();
         assertMissed();
