@@ -7,19 +7,22 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
+import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Compares the data of two replicas that are not connected to each other, by the time when each was
- * last in sync with the other site.
+ * Compares the data of two replicas that are not connected to each other, by their data generations
+ * or else by the time when each was last in sync with the other site.
  *
  * <p>Safety: a replica that lost its network some time ago does not know that it has missed writes.
  * DRBD reports it as {@code Consistent} or, without a quorum option, even {@code UpToDate}.
@@ -53,6 +56,9 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
         if (areConnected(one, other) || hasCaughtUp(one, other)) {
             return false;
         }
+        if (precedes(one, other) != precedes(other, one)) {
+            return precedes(one, other);
+        }
         if (others.isEmpty()) {
             return ones.isEmpty() && missedWrites(one, other);
         }
@@ -62,6 +68,35 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
                         .orElse(Duration.ZERO);
         return later.compareTo(NOTICED_WITHIN) > 0
                 || (later.compareTo(NOTICED_WITHIN.negated()) >= 0 && missedWrites(one, other));
+    }
+
+    /**
+     * Whether the peer has left the replica's data generation behind, so that DRBD would resync the
+     * replica from it. A Primary that writes without a replica gives a new generation to all
+     * others. DRBD stores it on disk, so it outlasts an outage of the agents or of Kafka.
+     */
+    private static boolean precedes(NodeReport replica, NodeReport peer) {
+        Map<Integer, Generation> theirs = generations(peer, replica);
+        return generations(replica, peer).entrySet().stream()
+                .anyMatch(
+                        own -> {
+                            Generation later = theirs.get(own.getKey());
+                            String current = own.getValue().currentUuid();
+                            return later != null
+                                    && later.bitmapUuid().equals(current)
+                                    && !later.currentUuid().equals(current);
+                        });
+    }
+
+    private static Map<Integer, Generation> generations(NodeReport report, NodeReport toward) {
+        Map<Integer, Generation> byVolume = new HashMap<>();
+        for (PeerVolume volume :
+                peers(report, toward.node()).flatMap(peer -> peer.volumes().stream()).toList()) {
+            if (volume.generation() != null) {
+                byVolume.put(volume.volume(), volume.generation());
+            }
+        }
+        return byVolume;
     }
 
     /**
