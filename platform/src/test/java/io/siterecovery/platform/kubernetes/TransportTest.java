@@ -66,6 +66,7 @@ class TransportTest {
     /** Answers requests for the Lease called "odd". */
     private volatile Handler<HttpServerRequest> odd = _ -> {};
 
+    private volatile boolean dropsProbes;
     private int port;
 
     @BeforeAll
@@ -126,6 +127,21 @@ class TransportTest {
 
         await().atMost(TIMEOUT).until(() -> !silent.contains(watches.getLast().connection()));
         assertThat(get(cluster.get(LEASE, "ns", "a"))).isPresent();
+    }
+
+    @Test
+    void a_server_that_is_too_busy_for_a_probe_is_reachable_while_it_answers_calls()
+            throws Exception {
+        KubernetesCluster cluster = client(port, DEADLINE);
+        get(cluster.get(LEASE, "ns", "a"));
+        dropsProbes = true;
+
+        Future<Void> probe = cluster.probe(SHORT.multipliedBy(3));
+        get(cluster.get(LEASE, "ns", "a"));
+
+        get(probe);
+        assertThat(sockets).hasSize(1);
+        assertThat(failure(cluster.probe(SHORT)).reason()).isEqualTo(Reason.UNREACHABLE);
     }
 
     @Test
@@ -214,7 +230,8 @@ class TransportTest {
 
     private void answer(HttpServerRequest request) {
         methods.add(request.method().name());
-        if (silent.contains(request.connection())) {
+        if (silent.contains(request.connection())
+                || (dropsProbes && request.uri().endsWith("/version"))) {
             return;
         }
         if ("true".equals(request.getParam("watch"))) {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -72,9 +73,12 @@ public final class ApiConnection implements AutoCloseable {
                                 .addOrReplaceInterceptor("limits", new BoundedHttpClient.Limits())
                                 .tag(config.getRequestConfig())
                                 .build();
-        this.http = new BoundedHttpClient(transport);
+        AtomicLong successes = new AtomicLong();
+        this.http = new BoundedHttpClient(transport, successes::incrementAndGet);
         this.client = new KubernetesClientImpl(http, config, () -> EXECUTOR, JSON_ONLY);
-        this.probe = new ConnectionProbe((Connections) transport.getHttpClient(), server, headers);
+        this.probe =
+                new ConnectionProbe(
+                        (Connections) transport.getHttpClient(), server, headers, successes::get);
     }
 
     private static Tls tls(Kubeconfig kubeconfig) {

@@ -18,8 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the size of an answer, and the time until its last byte. fabric8 accepts any size, and its
  * timeout ends with the headers.
+ *
+ * @param succeeded called after each successful response
  */
-record BoundedHttpClient(HttpClient transport) implements HttpClient {
+record BoundedHttpClient(HttpClient transport, Runnable succeeded) implements HttpClient {
 
     /**
      * Waits for the answer, so that the caller's thread parses it. On the event loop, a large
@@ -31,6 +33,7 @@ record BoundedHttpClient(HttpClient transport) implements HttpClient {
         if (!response.isSuccessful()) {
             throw ApiResponses.failure(response.code(), text(response));
         }
+        succeeded.run();
         return CompletableFuture.completedFuture(response);
     }
 
