@@ -38,8 +38,9 @@ public final class DrbdAdmin {
     /** Empty if the resource is not up on the node. */
     <T> Optional<T> inspect(String node, String resource, Function<Replica, Optional<T>> read) {
         synchronized (kernels) {
-            kernels.accountWrites();
-            return kernels.on(node, resource).filter(r -> r.up).flatMap(read);
+            Optional<Replica> replica = kernels.on(node, resource);
+            replica.ifPresent(found -> kernels.accountWrites(found.resource));
+            return replica.filter(r -> r.up).flatMap(read);
         }
     }
 

@@ -49,6 +49,11 @@ final class DrbdKernels implements ReplicatedResource.Kernel {
         traffic.account(resources.values());
     }
 
+    /** The same for one resource, so that work on every disk does not take quadratic time. */
+    void accountWrites(ReplicatedResource resource) {
+        traffic.account(List.of(resource));
+    }
+
     void changed(String resource) {
         synchronized (this) {
             // Commands wait for the timeouts of connections.
@@ -92,8 +97,9 @@ final class DrbdKernels implements ReplicatedResource.Kernel {
         Runnable locked =
                 () -> {
                     synchronized (this) {
-                        accountWrites();
+                        accountWrites(resource);
                         change.run();
+                        accountWrites(resource);
                     }
                     changed(resource.name);
                 };

@@ -340,9 +340,11 @@ public final class DrbdWorld implements DrbdHosts {
                 return Optional.of(
                         "open(/dev/drbd/by-res/%s/%d): No such device".formatted(resource, volume));
             }
-            kernels.accountWrites();
+            kernels.accountWrites(replica.get().resource);
             boolean before = replica.get().open();
             refusal = replica.get().resource.roles.open(replica.get(), volume);
+            // The guest writes from now on.
+            kernels.accountWrites(replica.get().resource);
             kernels.uses.note(replica.get(), before);
         }
         return refusal;
@@ -355,8 +357,8 @@ public final class DrbdWorld implements DrbdHosts {
             if (replica.isEmpty() || !replica.get().open()) {
                 return;
             }
-            kernels.accountWrites();
             ReplicatedResource of = replica.get().resource;
+            kernels.accountWrites(of);
             of.roles.close(replica.get(), volume);
             kernels.uses.note(replica.get(), true);
         }

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ final class EventStream {
             List.of("path", "connection", "device", "resource");
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-    private final Map<String, EventObject> shown = new LinkedHashMap<>();
+    private final Map<String, Map<String, EventObject>> shownByResource = new HashMap<>();
     private final EventText text;
     private final boolean timestamps;
     private final Clock clock;
@@ -44,7 +45,7 @@ final class EventStream {
     void dump(List<EventObject> objects) {
         String stamp = stamp();
         for (EventObject object : objects) {
-            shown.put(object.id(), object);
+            shown(object.resource()).put(object.id(), object);
             put(stamp + text.whole("exists", object));
         }
         put(stamp + "exists -");
@@ -58,7 +59,7 @@ final class EventStream {
     void show(String resource, List<EventObject> now, boolean peerDevices) {
         String stamp = stamp();
         for (EventObject object : now) {
-            EventObject before = shown.get(object.id());
+            EventObject before = shown(resource).get(object.id());
             if (before == null) {
                 put(stamp + text.whole("create", object));
             } else if (EventText.stateChanged(before, object)
@@ -67,7 +68,7 @@ final class EventStream {
             } else {
                 continue;
             }
-            shown.put(object.id(), object);
+            shown(object.resource()).put(object.id(), object);
         }
         destroyMissing(stamp, resource, now);
     }
@@ -76,7 +77,7 @@ final class EventStream {
     void poll(List<EventObject> now) {
         String stamp = stamp();
         for (EventObject object : now) {
-            EventObject before = shown.put(object.id(), object);
+            EventObject before = shown(object.resource()).put(object.id(), object);
             if (before != null && !before.equals(object)) {
                 put(stamp + text.change(before, object));
             }
@@ -109,15 +110,18 @@ final class EventStream {
     }
 
     private void destroyMissing(String stamp, String resource, List<EventObject> now) {
-        var missing = new ArrayList<EventObject>();
-        shown.values().stream().filter(o -> o.resource().equals(resource)).forEach(missing::add);
+        var missing = new ArrayList<>(shown(resource).values());
         now.forEach(o -> missing.removeIf(m -> m.id().equals(o.id())));
-        missing.forEach(o -> shown.remove(o.id()));
+        missing.forEach(o -> shown(resource).remove(o.id()));
         for (String kind : DESTROY_ORDER) {
             missing.stream()
                     .filter(o -> o.kind().equals(kind))
                     .forEach(o -> put(stamp + EventText.destroy(o)));
         }
+    }
+
+    private Map<String, EventObject> shown(String resource) {
+        return shownByResource.computeIfAbsent(resource, _ -> new LinkedHashMap<>());
     }
 
     private String stamp() {
