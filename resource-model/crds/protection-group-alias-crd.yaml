@@ -812,4 +812,25 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
+              planStage:
+                description: The group's place in the plan that a site recovery follows. It is stored at the sites for pgctl force-start.
+                type: object
+                properties:
+                  plan:
+                    description: Name of the RecoveryPlan.
+                    type: string
+                    maxLength: 253
+                  stage:
+                    description: Name of the stage.
+                    type: string
+                    maxLength: 63
+                  position:
+                    description: "Position of the stage in the start order, from 1."
+                    type: integer
+                    format: int32
+                    minimum: 1
+                required:
+                - plan
+                - stage
+                - position
     storage: true

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -212,11 +213,9 @@ final class ForceStartCommand implements Callable<Integer> {
     }
 
     private List<ForcedBoot.Result> start(ApiServer api, List<ForceStartPlan> plans) {
-        List<ForcedBoot> boots =
-                plans.stream()
-                        .map(plan -> new ForcedBoot(api, plan, Duration.ofSeconds(timeout)))
-                        .toList();
-        boots.forEach(ForcedBoot::writeTokens);
+        Function<ForceStartPlan, ForcedBoot> boot =
+                plan -> new ForcedBoot(api, plan, Duration.ofSeconds(timeout));
+        plans.stream().map(boot).forEach(ForcedBoot::writeTokens);
         Map<String, Map<String, List<String>>> fenced = new TreeMap<>();
         for (ForceStartPlan plan : plans) {
             GroupAtSite at = plan.at();
@@ -238,8 +237,7 @@ final class ForceStartCommand implements Callable<Integer> {
         }
         fenced.forEach((deployment, vms) -> FenceOverride.unfence(api, deployment, vms));
         try (StatusLine _ = new StatusLine(clusters.terminal(), "starting VMs")) {
-            return ClusterSurvey.inParallel(
-                    boots.stream().<Callable<ForcedBoot.Result>>map(boot -> boot::run).toList());
+            return ForcedStages.run(plans, boot.andThen(ForcedBoot::run));
         }
     }
 }

@@ -1,10 +1,14 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,12 +30,43 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
         }
         table.lines().forEach(terminal::println);
         terminal.println("");
+        stages();
         terminal.println(
                 "To start on %s: %s. Cannot start: %d. Data loss: unknown"
                         .formatted(
                                 survivor.name(),
                                 StatusCommand.count(count(ForceStartPlan.Action.START), "VM"),
                                 count(ForceStartPlan.Action.BLOCKED)));
+    }
+
+    private void stages() {
+        Map<PlanStage, List<String>> stages =
+                new TreeMap<>(
+                        Comparator.comparing(PlanStage::plan)
+                                .thenComparingInt(PlanStage::position)
+                                .thenComparing(PlanStage::stage));
+        for (ForceStartPlan plan : plans) {
+            Group group = plan.at().group();
+            group.planStage()
+                    .filter(_ -> !plan.takenOver().isEmpty())
+                    .ifPresent(
+                            stage ->
+                                    stages.computeIfAbsent(stage, _ -> new ArrayList<>())
+                                            .add(group.id()));
+        }
+        stages.forEach(
+                (stage, groups) ->
+                        terminal.println(
+                                "Plan %s, stage %d (%s): %s"
+                                        .formatted(
+                                                stage.plan(),
+                                                stage.position(),
+                                                stage.stage(),
+                                                Advice.names(groups, id -> id))));
+        if (!stages.isEmpty()) {
+            terminal.warning(
+                    "The stages start in order. Their hooks, checks and approvals are skipped, because they need the control plane.");
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.output.KubectlCommands;
 import java.time.Instant;
@@ -103,6 +104,17 @@ record Group(String cluster, JsonNode resource) {
 
     int priority() {
         return spec("priority").asInt(DEFAULT_PRIORITY);
+    }
+
+    Optional<PlanStage> planStage() {
+        return Optional.of(status("planStage"))
+                .filter(JsonNode::isObject)
+                .map(
+                        json ->
+                                new PlanStage(
+                                        json.path("plan").asText(),
+                                        json.path("stage").asText(),
+                                        json.path("position").asInt()));
     }
 
     boolean shouldRun() {

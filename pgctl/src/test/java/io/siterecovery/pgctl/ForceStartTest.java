@@ -20,6 +20,9 @@ import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,6 +102,47 @@ class ForceStartTest {
 
         assertThat(plan.takenOver()).containsExactly("a", "c");
         assertThat(plan.entries().get(1).reason()).isEqualTo("PVC b-disk is missing");
+    }
+
+    @Test
+    void stages_start_in_order_and_other_groups_do_not_wait_for_them() {
+        List<String> started = new CopyOnWriteArrayList<>();
+        CompletableFuture<String> lastStage = new CompletableFuture<>();
+
+        List<String> results =
+                ForcedStages.run(
+                        List.of(
+                                staged("alone", 0),
+                                staged("web", 10),
+                                staged("app", 2),
+                                staged("db", 1)),
+                        plan -> {
+                            String vm = plan.takenOver().getFirst();
+                            if (vm.equals("alone")) {
+                                lastStage.orTimeout(1, TimeUnit.MINUTES).join();
+                            }
+                            started.add(vm);
+                            if (vm.equals("web")) {
+                                lastStage.complete(vm);
+                            }
+                            return vm;
+                        });
+
+        assertThat(started).containsExactly("db", "app", "web", "alone");
+        assertThat(results).hasSameElementsAs(started);
+    }
+
+    private static ForceStartPlan staged(String vm, int position) {
+        Draft shop = group("shop", "cluster1").vm(vm, "Stopped", "UpToDate");
+        if (position > 0) {
+            shop.json()
+                    .withObject("/status/planStage")
+                    .put("plan", "shop")
+                    .put("stage", vm)
+                    .put("position", position);
+        }
+        SiteObjects site = new SiteObjects().vm(vm, "1/1", "Halted", "").fenced(vm);
+        return ForceStartPlan.of(site.at("cluster2", shop), "cluster1", Set.of(vm + "-disk"));
     }
 
     @Test

@@ -66,10 +66,50 @@ public record ProtectionGroupStatus(
                         value = "VMs that the group lists or selects, and cannot protect.",
                         maxItems = UnprotectedVm.MAX_ENTRIES,
                         key = "name")
-                @Nullable List<UnprotectedVm> unprotected) {
+                @Nullable List<UnprotectedVm> unprotected,
+        @Schema(
+                        "The group's place in the plan that a site recovery follows. It is stored at the sites for pgctl force-start.")
+                @Nullable PlanStage planStage) {
 
     /** Maximum number of entries in {@code pastDataAtRisk}. */
     public static final int MOST_RISKS = 50;
+
+    public ProtectionGroupStatus(
+            @Nullable Long observedGeneration,
+            @Nullable String state,
+            @Nullable Integer vmCount,
+            @Nullable String replication,
+            @Nullable String currentState,
+            @Nullable String replicationHealth,
+            @Nullable String syncState,
+            @Nullable List<String> warnings,
+            @Nullable String activeCluster,
+            @Nullable Long ownershipEpoch,
+            @Nullable List<MemberStatus> virtualMachines,
+            @Nullable DataAtRisk dataAtRisk,
+            @Nullable List<Condition> conditions,
+            @Nullable LastTest lastTest,
+            @Nullable List<RiskStatus> pastDataAtRisk,
+            @Nullable List<UnprotectedVm> unprotected) {
+        this(
+                observedGeneration,
+                state,
+                vmCount,
+                replication,
+                currentState,
+                replicationHealth,
+                syncState,
+                warnings,
+                activeCluster,
+                ownershipEpoch,
+                virtualMachines,
+                dataAtRisk,
+                conditions,
+                lastTest,
+                pastDataAtRisk,
+                unprotected,
+                null);
+    }
 
     public ProtectionGroupStatus(
             @Nullable Long observedGeneration,
@@ -169,6 +209,13 @@ public record ProtectionGroupStatus(
                 conditions,
                 null);
     }
+
+    public record PlanStage(
+            @Schema(value = "Name of the RecoveryPlan.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    String plan,
+            @Schema(value = "Name of the stage.", maxLength = Names.LABEL_LENGTH) String stage,
+            @Schema(value = "Position of the stage in the start order, from 1.", min = 1)
+                    int position) {}
 
     /** The last TestFailover. This remains after its object was deleted. */
     public record LastTest(

@@ -10,12 +10,14 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.platform.Urgency;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -79,6 +81,7 @@ final class GroupStatuses {
 
     private final Map<GroupId, DueStatus> dueStatuses = new HashMap<>();
     private Optional<Instant> startedAt = Optional.empty();
+    private Map<GroupId, PlanStage> planStages = Map.of();
 
     /** Groups whose last status was an intermediate one, and the delay used for it. */
     private final Map<GroupId, Duration> intermediate = new HashMap<>();
@@ -118,6 +121,15 @@ final class GroupStatuses {
         if (!known) {
             enqueue(group);
         }
+    }
+
+    /** Updates the groups that have another plan or stage now. */
+    void plansChanged() {
+        Map<GroupId, PlanStage> before = planStages;
+        planStages = views.planStages();
+        views.groups().stream()
+                .filter(group -> !Objects.equals(before.get(group), planStages.get(group)))
+                .forEach(this::enqueueWithAll);
     }
 
     private Stream<Optional<ClusterId>> sites() {

@@ -26,6 +26,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -115,6 +116,9 @@ public final class ProtectionGroups implements Capability {
         for (Change change : batch.changes()) {
             if (change instanceof Change.GroupStatus(var group)) {
                 statuses.statusChanged(group);
+            } else if (change instanceof Change.Resource plan
+                    && plan.is(ResourceKind.RECOVERY_PLAN)) {
+                statuses.plansChanged();
             } else if (change instanceof Change.Resource(_, var group)) {
                 group.ifPresent(this::enqueueStatus);
             }

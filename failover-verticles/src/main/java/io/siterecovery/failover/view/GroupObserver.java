@@ -21,6 +21,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
@@ -53,6 +54,7 @@ final class GroupObserver {
     private final List<ClusterId> clusters;
     private final NewMembers newcomers;
     private final NetworkMap networks;
+    private final PlanStages stages;
     private final Map<GroupId, CachedObservation> observations = new HashMap<>();
 
     GroupObserver(
@@ -73,6 +75,7 @@ final class GroupObserver {
         this.fenceEnforced = fenceEnforced;
         this.findings = findings;
         this.clusters = List.of(new ClusterId(tenant.primary()), new ClusterId(tenant.dr()));
+        this.stages = new PlanStages(view, tenant.namespace());
         this.newcomers = new NewMembers(view, tenant, clusters);
         this.networks =
                 NetworkMap.of(
@@ -82,6 +85,10 @@ final class GroupObserver {
 
     void retainOnly(Set<GroupId> groups) {
         observations.keySet().retainAll(groups);
+    }
+
+    Map<GroupId, PlanStage> planStages() {
+        return stages.all();
     }
 
     boolean isQuorumListed() {
@@ -170,7 +177,8 @@ final class GroupObserver {
                 restrictions(held, present).with(surplus),
                 view.pastTests(group),
                 network(group),
-                view.network().selection(group));
+                view.network().selection(group),
+                Optional.ofNullable(stages.all().get(group)));
     }
 
     private NetworkObservation network(GroupId group) {

@@ -28,6 +28,7 @@ import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.ViewLag;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.Urgency;
@@ -371,6 +372,11 @@ public final class GroupViews {
                 .map(d -> d.spec().priority())
                 .map(Urgency::ofPriority)
                 .orElse(Urgency.NORMAL);
+    }
+
+    /** The groups that follow a plan when a site is recovered. */
+    public Map<GroupId, PlanStage> planStages() {
+        return observer.planStages();
     }
 
     /** The schedule of the group's tests, if it has one. */

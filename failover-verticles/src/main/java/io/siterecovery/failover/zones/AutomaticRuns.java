@@ -15,6 +15,7 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
@@ -74,7 +75,7 @@ final class AutomaticRuns {
 
     /** Takes a group that is due, and returns true, if it follows a plan. */
     boolean takes(GroupId group) {
-        Optional<String> plan = Optional.ofNullable(assignment().get(group));
+        Optional<String> plan = planOf(group);
         plan.ifPresent(queue::enqueue);
         return plan.isPresent();
     }
@@ -83,22 +84,8 @@ final class AutomaticRuns {
         queue.close();
     }
 
-    /** The plan of each group, from the plans' status, which is what a preview shows. */
-    private Map<GroupId, String> assignment() {
-        Map<GroupId, String> plans = new HashMap<>();
-        stored(ResourceKind.RECOVERY_PLAN)
-                .forEach(
-                        (name, plan) ->
-                                plan.status()
-                                        .at("/siteRecovery/stages")
-                                        .valueStream()
-                                        .flatMap(stage -> stage.path("groups").valueStream())
-                                        .forEach(
-                                                group ->
-                                                        plans.putIfAbsent(
-                                                                GroupId.parse(group.asText()),
-                                                                name)));
-        return plans;
+    private Optional<String> planOf(GroupId group) {
+        return Optional.ofNullable(services.views().planStages().get(group)).map(PlanStage::plan);
     }
 
     private Map<String, CustomResourceFact> stored(ResourceKind kind) {
@@ -115,10 +102,10 @@ final class AutomaticRuns {
     }
 
     private Optional<Instant> reconcile(String plan) {
-        Map<GroupId, String> assigned = assignment();
+
         Map<GroupId, Result> groups = new HashMap<>();
         services.views().groups().stream()
-                .filter(group -> plan.equals(assigned.get(group)))
+                .filter(group -> planOf(group).filter(plan::equals).isPresent())
                 .forEach(group -> groups.put(group, response.apply(group)));
         Instant now = services.runtime().now();
         Optional<Instant> lostSince =

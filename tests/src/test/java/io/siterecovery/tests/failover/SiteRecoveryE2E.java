@@ -145,6 +145,29 @@ class SiteRecoveryE2E {
         assertThat(followStatus()).startsWith(RECOVER, APPROVE);
     }
 
+    @Test
+    @Order(5)
+    void force_start_knows_the_stages_without_the_quorum_cluster() {
+        in.dr.ok(
+                "wait",
+                "pg",
+                "--all",
+                "-A",
+                "--for=jsonpath={.status.activeCluster}=cluster1",
+                "--timeout=240s");
+        in.world.apiServer("cluster3").stop();
+        in.world.powerOff("cluster1");
+
+        String said = pgctl.type("force-start --from cluster1 --dry-run").text();
+
+        assertThat(said)
+                .containsSubsequence(
+                        "Plan shop, stage 1 (data): default/crm",
+                        "Plan shop, stage 2 (app): default/shop",
+                        "Plan shop, stage 3 (web): production/front",
+                        "hooks, checks and approvals are skipped");
+    }
+
     /** Types at most two commands and the approval, and returns them without the names of runs. */
     private List<String> followStatus() {
         List<String> typed = new ArrayList<>();

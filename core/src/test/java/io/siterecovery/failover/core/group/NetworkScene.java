@@ -121,7 +121,8 @@ abstract class NetworkScene extends GroupScene {
                         mappings,
                         DnsSuffixes.parse("apps.example.com"),
                         dns),
-                Selection.NONE);
+                Selection.NONE,
+                Optional.empty());
     }
 
     static ObjectNode yaml(String text) {

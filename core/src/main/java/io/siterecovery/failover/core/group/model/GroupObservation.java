@@ -24,6 +24,7 @@ import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
+import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,8 @@ public record GroupObservation(
         DeploymentRestrictions restrictions,
         List<LastTest> tested,
         NetworkObservation network,
-        Selection selection) {
+        Selection selection,
+        Optional<PlanStage> planStage) {
 
     /** For a group without a selector or network resources. */
     public GroupObservation(
@@ -99,7 +101,8 @@ public record GroupObservation(
                 restrictions,
                 tested,
                 NetworkObservation.NONE,
-                Selection.NONE);
+                Selection.NONE,
+                Optional.empty());
     }
 
     /**
@@ -295,7 +298,8 @@ public record GroupObservation(
                 restrictions,
                 tested,
                 network,
-                selection);
+                selection,
+                planStage);
     }
 
     /** Whether one of the VMs needs the object of the finding. */

@@ -397,7 +397,10 @@ public final class GroupReport {
                 conditions(validation, before, copy.meta().generation()),
                 tests.last().orElse(null),
                 RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
-                unprotected());
+                unprotected(),
+                observed.quorumClusterListed()
+                        ? observed.planStage().orElse(null)
+                        : before.planStage());
     }
 
     /** Every object reports them, because pgctl and the console show only one. */
