@@ -1,8 +1,8 @@
 asyncapi: "3.0.0"
 info:
-  title: "Site Recovery: the event stream of a deployment"
+  title: "Site Recovery deployment event stream"
   version: "1.0.0"
-  description: "Everything that Site Recovery sees and does for one deployment, as CloudEvents 1.0 in Kafka's binary mode: the attributes are headers (ce_*), the value is JSON.\n\nHow to read it:\n- A deployment's topics can be read with its own reader credential (Secret kafka-reader in its namespace), and with no other. It may use consumer groups that begin with dr-<deployment>. and may not write.\n- Order holds within a key. Each topic has one partition.\n- A record's timestamp is the time at which the broker appended it; ce_time is the time of the observation.\n- An event is delivered at least once. Copies of it have the same ce_id.\n- Later versions add event types, properties and words. Ignore those that you do not know. Existing ones do not change as long as the type ends in the same .v<n>.\n"
+  description: "All observations and actions of Site Recovery for one deployment, as CloudEvents 1.0 in Kafka binary mode: attributes are headers (ce_*), and the value is JSON.\n\nNotes for consumers:\n- A deployment's topics can only be read with its own reader credential (the kafka-reader Secret in its namespace). The credential is read-only and can use consumer groups that start with dr-<deployment>.\n- Records with the same key are ordered. Each topic has one partition.\n- The record timestamp is the broker's append time; ce_time is the time of the observation.\n- Delivery is at least once. Duplicates have the same ce_id.\n- Later versions may add event types, properties and enum values; ignore any that you do not recognize. Existing ones do not change while the type keeps its .v<n> suffix.\n"
 defaultContentType: "application/json"
 servers:
   kafka:
@@ -10,13 +10,13 @@ servers:
     protocol: "kafka-secure"
     variables:
       bootstrapServers:
-        description: "The key bootstrap.servers of the Secret kafka-reader."
+        description: "The bootstrap.servers key of the kafka-reader Secret."
     security:
       - $ref: "#/components/securitySchemes/reader"
 channels:
   clusters:
     address: "dr-{deployment}.clusters"
-    description: "The observed state of the deployment's clusters. The last record of a key is the present state of its object. A key without a value means that the object was removed."
+    description: "The observed state of the deployment's clusters. The latest record for a key is the current state of that object. A tombstone (a record without a value) means that the object was deleted."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -57,7 +57,7 @@ channels:
         bindingVersion: "0.5.0"
   drbd:
     address: "dr-{deployment}.drbd"
-    description: "The state of the deployment's DRBD resources, with one key for each node that has the resource. Once a second, the last heartbeats of the nodes' agents. A key without a value means that the node no longer has the resource."
+    description: "The state of the deployment's DRBD resources, with one key per resource and node, and the latest node agent heartbeats once per second. A tombstone means that the resource was removed from the node."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -78,7 +78,7 @@ channels:
         bindingVersion: "0.5.0"
   operations:
     address: "dr-{deployment}.operations"
-    description: "Each step of each operation, each change of a site's verdict, and the report of each test failover."
+    description: "Operation steps, site status changes, test failover reports and recovery runs."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -89,6 +89,12 @@ channels:
         $ref: "#/components/messages/io.siterecovery.site.diagnosed.v1"
       io.siterecovery.test-failover.ended.v1:
         $ref: "#/components/messages/io.siterecovery.test-failover.ended.v1"
+      io.siterecovery.recovery-run.step-taken.v1:
+        $ref: "#/components/messages/io.siterecovery.recovery-run.step-taken.v1"
+      io.siterecovery.recovery-run.decided.v1:
+        $ref: "#/components/messages/io.siterecovery.recovery-run.decided.v1"
+      io.siterecovery.recovery-run.ended.v1:
+        $ref: "#/components/messages/io.siterecovery.recovery-run.ended.v1"
     bindings:
       kafka:
         partitions: 1
@@ -99,7 +105,7 @@ channels:
         bindingVersion: "0.5.0"
   poison:
     address: "dr-{deployment}.poison"
-    description: "Records of the deployment that fit no schema, as they were received. The header siterecovery-poison-reason has the reason, siterecovery-poison-origin the original position (topic@offset)."
+    description: "Dead-letter topic for records that failed schema validation, stored unmodified. The siterecovery-poison-reason header gives the reason, and siterecovery-poison-origin the original position (topic@offset)."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -119,22 +125,22 @@ operations:
     action: "send"
     channel:
       $ref: "#/channels/clusters"
-    summary: "Site Recovery writes; you read."
+    summary: "Published by Site Recovery; read-only for consumers."
   tellDrbd:
     action: "send"
     channel:
       $ref: "#/channels/drbd"
-    summary: "Site Recovery writes; you read."
+    summary: "Published by Site Recovery; read-only for consumers."
   tellOperations:
     action: "send"
     channel:
       $ref: "#/channels/operations"
-    summary: "Site Recovery writes; you read."
+    summary: "Published by Site Recovery; read-only for consumers."
   tellPoison:
     action: "send"
     channel:
       $ref: "#/channels/poison"
-    summary: "Site Recovery writes; you read."
+    summary: "Published by Site Recovery; read-only for consumers."
 components:
   messages:
     io.siterecovery.virtual-machine.observed.v1:
@@ -501,9 +507,11 @@ components:
               conditions:
                 - type: "LockHeld"
                   status: "True"
+            labels:
+              tier: "web"
     io.siterecovery.cluster.reachability-observed.v1:
       name: "io.siterecovery.cluster.reachability-observed.v1"
-      summary: "Whether a cluster's API answers, and whether everything on it has been listed."
+      summary: "Whether a cluster's API server is reachable, and whether all its objects have been listed."
       headers:
         allOf:
           - $ref: "#/components/schemas/headers"
@@ -529,14 +537,14 @@ components:
             detail: "connect timed out"
     gone:
       name: "gone"
-      summary: "The object of the key was removed."
+      summary: "Tombstone: the object with this key was deleted."
       payload:
         type: "null"
       bindings:
         kafka:
           key:
             type: "string"
-            description: "the key of the removed object"
+            description: "the key of the deleted object"
             pattern: "^.+$"
           bindingVersion: "0.5.0"
     io.siterecovery.drbd-resource.routed.v1:
@@ -625,7 +633,7 @@ components:
               quorumWithoutPeer: false
     io.siterecovery.drbd-agents.alive.v1:
       name: "io.siterecovery.drbd-agents.alive.v1"
-      summary: "The last heartbeats of all agents of one cluster, once a second."
+      summary: "The latest heartbeat of every agent in one cluster, published once per second."
       headers:
         allOf:
           - $ref: "#/components/schemas/headers"
@@ -655,6 +663,7 @@ components:
                 complete: true
                 acknowledgedOffset: 1008
                 stream: "Following"
+                actions: "Enabled"
     io.siterecovery.operation.step-taken.v1:
       name: "io.siterecovery.operation.step-taken.v1"
       summary: "One step of an operation on a group."
@@ -690,7 +699,7 @@ components:
               waitedMillis: "312"
     io.siterecovery.site.diagnosed.v1:
       name: "io.siterecovery.site.diagnosed.v1"
-      summary: "A change of a site's verdict."
+      summary: "A change in a site's status."
       headers:
         allOf:
           - $ref: "#/components/schemas/headers"
@@ -761,9 +770,101 @@ components:
               - name: "shop"
                 state: "Failed"
                 message: "port 80: HTTP status 503"
+    io.siterecovery.recovery-run.step-taken.v1:
+      name: "io.siterecovery.recovery-run.step-taken.v1"
+      summary: "A change in the state of a group or step of a recovery run."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.recovery-run.step-taken.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.recovery-run.step-taken.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<deployment's namespace>/<run>"
+            pattern: "^[^/]+/[^/]+$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            run: "shop-1"
+            uid: "7c1e52a0-93b4-4f0e-8d55-0a6f1c2b9e47"
+            step: "db/postgres"
+            attempt: 1
+            state: "Succeeded"
+            at: "2027-01-09T02:01:10.250Z"
+            child: "run-7c1e52a093b4-db.postgres-1"
+            message: "all VMs are running on cluster2"
+    io.siterecovery.recovery-run.decided.v1:
+      name: "io.siterecovery.recovery-run.decided.v1"
+      summary: "A decision that a recovery run accepted."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.recovery-run.decided.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.recovery-run.decided.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<deployment's namespace>/<run>"
+            pattern: "^[^/]+/[^/]+$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            run: "shop-1"
+            uid: "7c1e52a0-93b4-4f0e-8d55-0a6f1c2b9e47"
+            step: "dba"
+            attempt: 1
+            action: "Approve"
+            at: "2027-01-09T02:01:10.250Z"
+            user: "dba-oncall"
+            reason: "ledger checked"
+    io.siterecovery.recovery-run.ended.v1:
+      name: "io.siterecovery.recovery-run.ended.v1"
+      summary: "The outcome of a recovery run."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.recovery-run.ended.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.recovery-run.ended.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<deployment's namespace>/<run>"
+            pattern: "^[^/]+/[^/]+$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            run: "shop-1"
+            uid: "7c1e52a0-93b4-4f0e-8d55-0a6f1c2b9e47"
+            type: "planned"
+            dryRun: false
+            state: "Completed"
+            result: "Unverified"
+            message: "all groups were recovered on cluster2"
+            at: "2027-01-09T02:01:10.250Z"
+            plan: "shop"
+            planDigest: "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+            requestedBy: "prod-operator"
+            rtoSeconds: 184
+            reportDigest: "sha256:2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"
     asReceived:
       name: "as received"
-      summary: "A record that fits no schema."
+      summary: "A record that failed schema validation."
       contentType: "application/octet-stream"
       headers:
         type: "object"
@@ -773,10 +874,10 @@ components:
         properties:
           siterecovery-poison-reason:
             type: "string"
-            description: "The fault and its position in the record"
+            description: "The validation error and its location in the record"
           siterecovery-poison-origin:
             type: "string"
-            description: "The record: <topic>@<offset>"
+            description: "Position of the original record: <topic>@<offset>"
       payload:
         description: "Any bytes."
   schemas:
@@ -816,13 +917,13 @@ components:
           description: "The deployment"
         ce_sequence:
           type: "string"
-          description: "Grows with each event of one source; optional"
+          description: "Increases with each event from the same source; optional"
         ce_correlationid:
           type: "string"
-          description: "uid of the Failover that the event is part of"
+          description: "UID of the Failover that the event belongs to"
         ce_term:
           type: "string"
-          description: "Number of the writer of a compacted topic; it grows with each new writer"
+          description: "Writer generation of a compacted topic; increases with each new writer"
         content-type:
           type: "string"
           description: "application/json"
@@ -855,15 +956,40 @@ components:
             type: "string"
         printableStatus:
           type: "string"
-          description: "KubeVirt's status for display; never a proof"
+          description: "KubeVirt's status, for display only"
         definition:
           $ref: "#/components/schemas/VirtualMachineDefinition"
         problem:
           type: "string"
-          description: "In KubeVirt's words, why the VM does not start; absent if it does"
+          description: "KubeVirt's reason why the VM fails to start; absent if there is none"
         lockedBy:
           type: "string"
-          description: "A snapshot, restore or migration of volumes that runs: until it ends, KubeVirt does not stop the VM, or would not start it again"
+          description: "A snapshot, restore or volume migration in progress. Until it finishes, KubeVirt does not stop the VM, or would not start it again"
+        startRequested:
+          type: "boolean"
+          description: "True while status.stateChangeRequests has a start request"
+        pins:
+          type: "array"
+          description: "Instance type and preference revisions pinned in the spec; absent if there are none"
+          items:
+            $ref: "#/components/schemas/RevisionPin"
+    RevisionPin:
+      type: "object"
+      description: "A revisionName in the spec of a VM."
+      required:
+        - "field"
+        - "revision"
+        - "inStatus"
+      properties:
+        field:
+          type: "string"
+          description: "instancetype or preference"
+        revision:
+          type: "string"
+          description: "Name of the ControllerRevision"
+        inStatus:
+          type: "boolean"
+          description: "Whether the status names the same revision, so that the VM keeps it without the pin"
     ObjectMeta:
       type: "object"
       description: "Identity and version of the observed object."
@@ -911,7 +1037,7 @@ components:
           description: "Hash of the definition without cluster-specific fields"
         needs:
           type: "array"
-          description: "Objects that it refers to besides its disks"
+          description: "Objects that the VM references, other than its disks"
           items:
             $ref: "#/components/schemas/Need"
         openInterfaces:
@@ -921,20 +1047,20 @@ components:
             type: "string"
         keepsState:
           type: "boolean"
-          description: "It has a hidden disk for the state of its TPM or its firmware"
+          description: "Whether the VM has a backend volume for persistent TPM or firmware state"
         openFirmware:
           type: "boolean"
           description: "True if the definition has no firmware UUID or serial number, so that the cluster chooses one"
         nodes:
           type: "array"
-          description: "Label selectors, one of which a node has to match; absent: any node will do"
+          description: "Label selectors, at least one of which a node must match; absent if any node is acceptable"
           items:
             type: "string"
         host:
           $ref: "#/components/schemas/HostNeeds"
         discs:
           type: "array"
-          description: "PersistentVolumeClaims of CDs in its drives, which it only reads; absent: none"
+          description: "PersistentVolumeClaims attached as read-only CD-ROMs; absent if there are none"
           items:
             type: "string"
     Need:
@@ -959,7 +1085,7 @@ components:
           description: "True if the VM also starts without it"
     HostNeeds:
       type: "object"
-      description: "What a VM needs of the node that runs it, besides labels; absent: nothing."
+      description: "The VM's node requirements other than labels; absent if there are none."
       properties:
         processor:
           type: "array"
@@ -968,22 +1094,22 @@ components:
             type: "string"
         tolerations:
           type: "array"
-          description: "As <key>=<value>:<effect>; a part that is missing matches all"
+          description: "As <key>=<value>:<effect>; an omitted part matches anything"
           items:
             type: "string"
         amounts:
           type: "object"
-          description: "Of memory in bytes, of cpu in thousandths, of devices in pieces"
+          description: "Required resources: memory in bytes, cpu in millicores, devices as a count"
           additionalProperties:
             type: "integer"
         apart:
           type: "array"
-          description: "Rules by which VMs are kept apart, as <node label> <labels of the VMs>"
+          description: "Required pod anti-affinity rules, as <node label> <labels of the VMs>"
           items:
             type: "string"
         beside:
           type: "array"
-          description: "Pods beside which the VM has to run, as <namespace> <labels>"
+          description: "Required pod affinity rules, as <namespace> <labels>"
           items:
             type: "string"
     io.siterecovery.virtual-machine-instance.observed.v1:
@@ -1005,10 +1131,10 @@ components:
           description: "status.nodeName; absent until scheduled"
         ready:
           type: "boolean"
-          description: "Whether its condition Ready is true"
+          description: "Whether the Ready condition is true"
         macs:
           type: "object"
-          description: "Name of a network interface to its MAC address, as the guest has it; absent in records of older versions"
+          description: "MAC addresses of the guest by interface name; absent in records of older versions"
           additionalProperties:
             type: "string"
         firmwareUuid:
@@ -1016,15 +1142,15 @@ components:
           description: "spec.domain.firmware.uuid, which the guest sees"
         addedClaims:
           type: "array"
-          description: "PersistentVolumeClaims of disks that were attached while the guest ran; absent if there are none"
+          description: "PersistentVolumeClaims of disks that were hot-plugged; absent if there are none"
           items:
             type: "string"
         agentConnected:
           type: "boolean"
-          description: "True while the condition AgentConnected is true"
+          description: "True while the AgentConnected condition is true"
         amounts:
           type: "object"
-          description: "What it takes of its node: memory in bytes, cpu in thousandths, devices in pieces; only where the size comes from an instance type"
+          description: "Resources required on the node: memory in bytes, cpu in millicores, devices as a count; present only if the size comes from an instance type"
           additionalProperties:
             type: "integer"
         firmwareSerial:
@@ -1074,10 +1200,10 @@ components:
           description: "Hash of the definition without cluster-specific fields; absent in records of older versions"
         stateOf:
           type: "string"
-          description: "Name of the VM whose TPM and firmware state the claim stores"
+          description: "Name of the VM whose TPM and firmware state the PVC stores"
         sharedFiles:
           type: "boolean"
-          description: "True if many nodes may mount it as a file system: ReadWriteMany without volumeMode Block; otherwise absent"
+          description: "True if multiple nodes can mount it as a file system: ReadWriteMany without volumeMode Block; otherwise absent"
     io.siterecovery.persistent-volume.observed.v1:
       title: "io.siterecovery.persistent-volume.observed.v1"
       type: "object"
@@ -1090,10 +1216,10 @@ components:
           $ref: "#/components/schemas/ObjectMeta"
         driver:
           type: "string"
-          description: "spec.csi.driver; drbdvolumes.drbd.io if a DRBDVolume names the claim"
+          description: "spec.csi.driver; drbdvolumes.drbd.io if a DRBDVolume references the PVC"
         volumeHandle:
           type: "string"
-          description: "spec.csi.volumeHandle: <resource>[/<volume number>] for LINSTOR; the DRBD resource if a DRBDVolume names the claim"
+          description: "spec.csi.volumeHandle: <resource>[/<volume number>] for LINSTOR; the DRBD resource if a DRBDVolume references the PVC"
         claimNamespace:
           type: "string"
           description: "spec.claimRef.namespace"
@@ -1139,7 +1265,7 @@ components:
           $ref: "#/components/schemas/ObjectMeta"
         ready:
           type: "boolean"
-          description: "Whether its condition Ready is true"
+          description: "Whether the Ready condition is true"
         unschedulable:
           type: "boolean"
           description: "spec.unschedulable"
@@ -1150,15 +1276,15 @@ components:
             type: "string"
         labels:
           type: "object"
-          description: "metadata.labels, but for those in which KubeVirt lists processor features"
+          description: "metadata.labels, except KubeVirt's CPU feature labels"
           additionalProperties:
             type: "string"
         processor:
           type: "string"
-          description: "CPU models and features that KubeVirt found there, separated by commas"
+          description: "CPU models and features that KubeVirt detected on the node, separated by commas"
         allocatable:
           type: "object"
-          description: "status.allocatable: memory in bytes, cpu in thousandths, devices in pieces"
+          description: "status.allocatable: memory in bytes, cpu in millicores, devices as a count"
           additionalProperties:
             type: "integer"
     io.siterecovery.volume-attachment.observed.v1:
@@ -1194,7 +1320,7 @@ components:
           $ref: "#/components/schemas/ObjectMeta"
         claims:
           type: "object"
-          description: "VM name to the claim that fences it"
+          description: "Fencing token by VM name"
           additionalProperties:
             type: "string"
     io.siterecovery.configuration.observed.v1:
@@ -1229,10 +1355,15 @@ components:
         status:
           type: "object"
           description: "As stored; empty if absent"
+        labels:
+          type: "object"
+          description: "metadata.labels; absent if there are none"
+          additionalProperties:
+            type: "string"
     io.siterecovery.cluster.reachability-observed.v1:
       title: "io.siterecovery.cluster.reachability-observed.v1"
       type: "object"
-      description: "Whether a cluster's API answers, and whether everything on it has been listed."
+      description: "Whether a cluster's API server is reachable, and whether all its objects have been listed."
       required:
         - "reachable"
         - "complete"
@@ -1242,20 +1373,23 @@ components:
       properties:
         reachable:
           type: "boolean"
-          description: "Whether its API server answers"
+          description: "Whether the API server is reachable"
         complete:
           type: "boolean"
           description: "Whether all objects have been listed since the watchers last started. Only then does a missing record prove that the object does not exist"
         since:
           type: "string"
           format: "date-time"
-          description: "When reachable took its present value"
+          description: "When reachable last changed"
         siteId:
           type: "string"
           description: "First 12 characters of the UID of its kube-system namespace; empty until known"
         detail:
           type: "string"
           description: "The error of the last failed call; empty while reachable"
+        credentialRejected:
+          type: "boolean"
+          description: "True if the API server is unreachable only because it rejects the control plane's credential; otherwise absent"
     io.siterecovery.drbd-resource.routed.v1:
       title: "io.siterecovery.drbd-resource.routed.v1"
       type: "object"
@@ -1272,7 +1406,7 @@ components:
           description: "The deployment's name for the cluster"
         siteId:
           type: "string"
-          description: "Id of the physical cluster"
+          description: "ID of the physical cluster"
         offset:
           type: "integer"
           description: "Offset of the original record in site-<id>.drbd"
@@ -1285,7 +1419,7 @@ components:
           $ref: "#/components/schemas/DrbdResourceState"
     Options:
       type: "object"
-      description: "The options that drbdsetup show prints for the resource; absent until they were read."
+      description: "The options that drbdsetup show prints for the resource; absent until read."
       properties:
         quorum:
           type: "string"
@@ -1295,7 +1429,7 @@ components:
           description: "io-error or suspend-io"
     DrbdResourceState:
       type: "object"
-      description: "Full merged state of one DRBD resource as one node sees it. A key that the node's drbd-utils do not print is absent and has no default."
+      description: "Full merged state of one DRBD resource as one node sees it. Fields that the node's drbd-utils do not report are absent and have no default."
       required:
         - "node"
         - "resource"
@@ -1318,15 +1452,15 @@ components:
           description: "Identifies one run of the agent's stream; a new run starts without any state"
         sequence:
           type: "integer"
-          description: "Grows with each record of the incarnation; never reused within it"
+          description: "Increases with each record of the incarnation; never reused within it"
           minimum: 0
         observedAt:
           type: "string"
           format: "date-time"
-          description: "By the node's clock"
+          description: "Timestamp from the node's clock"
         role:
           type: "string"
-          description: "Role of this node. Other words than the examples are passed on as DRBD prints them. An empty string means that DRBD did not print it."
+          description: "Role of this node. Values not listed in the examples are passed through unchanged. Empty if DRBD did not report it."
           examples:
             - "Unknown"
             - "Primary"
@@ -1338,29 +1472,31 @@ components:
             type: "string"
         forceIoFailures:
           type: "boolean"
-          description: "Whether all I/O is made to fail"
+          description: "Whether I/O failures are forced"
         mayPromote:
           type: "boolean"
-          description: "As computed by drbdsetup; a proof only if quorum is configured"
+          description: "As computed by drbdsetup; reliable only if quorum is configured"
         promotionScore:
           type: "integer"
           description: "As computed by drbdsetup; higher is better"
           minimum: 0
         volumes:
           type: "array"
-          description: "Every local volume"
+          description: "All local volumes"
           items:
             $ref: "#/components/schemas/Volume"
         peers:
           type: "array"
-          description: "Every connection"
+          description: "All connections"
           items:
             $ref: "#/components/schemas/Peer"
         options:
           $ref: "#/components/schemas/Options"
         quorumWithoutPeer:
           type: "boolean"
-          description: "Whether quorum may come from a forced promotion. true: in this stream quorum returned while no majority of the replicas was connected, and none has been since. false: a majority was seen, and no such return since. Absent: unknown"
+          description: "Whether quorum may come from a forced promotion. True if, in this stream, the node regained quorum without a majority of replicas connected, and no majority has connected since. False if a majority was observed and that has not happened since. Absent if unknown"
+        lastAction:
+          $ref: "#/components/schemas/DrbdActionResult"
     Volume:
       type: "object"
       description: "A local volume."
@@ -1374,7 +1510,7 @@ components:
           minimum: 0
         disk:
           type: "string"
-          description: "State of the local disk. Other words than the examples are passed on as DRBD prints them. An empty string means that DRBD did not print it."
+          description: "State of the local disk. Values not listed in the examples are passed through unchanged. Empty if DRBD did not report it."
           examples:
             - "Diskless"
             - "Attaching"
@@ -1398,7 +1534,7 @@ components:
           minimum: 0
         upperPending:
           type: "integer"
-          description: "Number of application requests that are not answered yet"
+          description: "Number of pending application requests"
           minimum: 0
         client:
           type: "boolean"
@@ -1418,7 +1554,7 @@ components:
           minimum: 0
         replication:
           type: "string"
-          description: "State of the replication. Other words than the examples are passed on as DRBD prints them. An empty string means that DRBD did not print it."
+          description: "State of the replication. Values not listed in the examples are passed through unchanged. Empty if DRBD did not report it."
           examples:
             - "Off"
             - "Established"
@@ -1437,7 +1573,7 @@ components:
             - "Behind"
         peerDisk:
           type: "string"
-          description: "State of the peer's disk. Other words than the examples are passed on as DRBD prints them. An empty string means that DRBD did not print it."
+          description: "State of the peer's disk. Values not listed in the examples are passed through unchanged. Empty if DRBD did not report it."
           examples:
             - "Diskless"
             - "Attaching"
@@ -1456,28 +1592,36 @@ components:
             type: "string"
         donePercent:
           type: "number"
-          description: "Progress of a resync or verification, in percent; absent outside one"
+          description: "Progress of a resync or verification, in percent; absent if neither is running"
           minimum: 0
           maximum: 100
         outOfSyncBytes:
           type: "integer"
-          description: "What the peer lacks as far as this node knows, in bytes; during a resync from the peer, what this node lacks"
+          description: "Data missing on the peer according to this node, in bytes; during a resync from the peer, data missing on this node"
           minimum: 0
         pending:
           type: "integer"
-          description: "Number of requests that wait for the peer"
+          description: "Number of requests waiting for the peer"
           minimum: 0
         unacked:
           type: "integer"
-          description: "Number of the peer's requests that are not answered yet"
+          description: "Number of unacknowledged requests from the peer"
           minimum: 0
         client:
           type: "boolean"
           description: "Whether the peer is intentionally diskless, as far as this node knows"
         resyncBytesPerSecond:
           type: "integer"
-          description: "Recent speed of a resync, in bytes per second; absent outside one and while DRBD has no figure yet"
+          description: "Recent speed of a resync, in bytes per second; absent if no resync is running or DRBD has no estimate yet"
           minimum: 0
+        generation:
+          $ref: "#/components/schemas/Generation"
+        verifyNeeded:
+          type: "boolean"
+          description: "True if DRBD has connected the disks without copying the blocks that were out of sync. These count in outOfSyncBytes until an online verify has ended"
+        newer:
+          type: "boolean"
+          description: "True if that verify or a resync left differences, and this node has the newer blocks"
     Peer:
       type: "object"
       description: "A connection to a peer node."
@@ -1497,7 +1641,7 @@ components:
           minimum: 0
         connection:
           type: "string"
-          description: "State of the connection. Other words than the examples are passed on as DRBD prints them. An empty string means that DRBD did not print it."
+          description: "State of the connection. Values not listed in the examples are passed through unchanged. Empty if DRBD did not report it."
           examples:
             - "StandAlone"
             - "Disconnecting"
@@ -1511,18 +1655,18 @@ components:
             - "Connected"
         role:
           type: "string"
-          description: "The peer's role. Other words than the examples are passed on as DRBD prints them. An empty string means that DRBD did not print it."
+          description: "The peer's role. Values not listed in the examples are passed through unchanged. Empty if DRBD did not report it."
           examples:
             - "Unknown"
             - "Primary"
             - "Secondary"
         apInFlightBytes:
           type: "integer"
-          description: "Application data sent or queued and not yet acknowledged, in bytes: lost if this node dies now"
+          description: "Application data sent or queued and not yet acknowledged, in bytes. This data is lost if the node fails now"
           minimum: 0
         volumes:
           type: "array"
-          description: "Every volume at this peer"
+          description: "All volumes of this peer"
           items:
             $ref: "#/components/schemas/PeerVolume"
         protocol:
@@ -1533,15 +1677,76 @@ components:
           description: "As configured; absent until the options were read"
         inSync:
           type: "boolean"
-          description: "Whether the peer has every byte that was acknowledged here, by the last figures read. That needs: replication Established, both disks UpToDate, nothing out of sync, and nothing in flight unless the protocol is C. Absent if DRBD did not report it or the peer has no disk"
+          description: "Whether the peer has every byte that was acknowledged here, according to the latest statistics. This requires replication Established, both disks UpToDate, nothing out of sync, and nothing in flight unless the protocol is C. Absent if DRBD did not report it or the peer has no disk"
         lastInSyncAt:
           type: "string"
           format: "date-time"
-          description: "When inSync was last true, by the node's clock; absent while it is, and if this stream never saw it"
+          description: "When inSync was last true (node clock); absent while it is true, or if this stream has never observed it as true"
+        tiebreaker:
+          type: "boolean"
+          description: "peer-tiebreaker as configured: false if a diskless peer does not count towards quorum; absent if DRBD did not report it"
+    Generation:
+      type: "object"
+      description: "Identifies the data of a node's volume relative to one disconnected peer. The role bit of the UUIDs is cleared."
+      required:
+        - "currentUuid"
+        - "bitmapUuid"
+        - "writtenKib"
+      properties:
+        currentUuid:
+          type: "string"
+          description: "Changes at the first write after a peer is lost"
+        bitmapUuid:
+          type: "string"
+          description: "The generation last shared with the peer; zero if the node has not written since"
+        writtenKib:
+          type: "integer"
+          description: "DRBD's written counter, in KiB"
+          minimum: 0
+    DrbdActionResult:
+      type: "object"
+      description: "The outcome of the last request that the agent received for the resource."
+      required:
+        - "id"
+        - "action"
+        - "outcome"
+        - "message"
+        - "at"
+      properties:
+        id:
+          type: "string"
+          description: "ID of the request"
+        action:
+          type: "string"
+          description: "The requested action"
+          examples:
+            - "RegainQuorum"
+            - "ReleaseFrozenSource"
+            - "Demote"
+            - "Reconnect"
+            - "Connect"
+            - "DiscardDivergedData"
+            - "Verify"
+            - "Resync"
+        outcome:
+          type: "string"
+          description: "Refused: no command was run"
+          examples:
+            - "Running"
+            - "Succeeded"
+            - "Refused"
+            - "Failed"
+        message:
+          type: "string"
+          description: "What was done, or why it was not"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "Timestamp from the node's clock"
     io.siterecovery.drbd-agents.alive.v1:
       title: "io.siterecovery.drbd-agents.alive.v1"
       type: "object"
-      description: "The last heartbeats of all agents of one cluster, once a second."
+      description: "The latest heartbeat of every agent in one cluster, published once per second."
       required:
         - "cluster"
         - "siteId"
@@ -1552,10 +1757,10 @@ components:
           description: "The deployment's name for the cluster"
         siteId:
           type: "string"
-          description: "Id of the physical cluster"
+          description: "ID of the physical cluster"
         beats:
           type: "object"
-          description: "Node name to the last heartbeat of its agent"
+          description: "Latest heartbeat by node name"
           additionalProperties:
             $ref: "#/components/schemas/RoutedBeat"
     RoutedBeat:
@@ -1588,11 +1793,18 @@ components:
           description: "The agent's stream is complete, and the router has read every record up to that sequence"
         acknowledgedOffset:
           type: "integer"
-          description: "As in the original heartbeat, which was made after that record was appended"
+          description: "As in the original heartbeat, which was created after that record was appended"
           minimum: 0
         stream:
           type: "string"
           description: "State of the agent's stream: Starting, Following, NoKernelModule, Failing"
+        actions:
+          type: "string"
+          description: "Whether the agent can run DRBD actions; absent for an older agent"
+          examples:
+            - "Enabled"
+            - "Disabled"
+            - "NoAccess"
     io.siterecovery.operation.step-taken.v1:
       title: "io.siterecovery.operation.step-taken.v1"
       type: "object"
@@ -1619,7 +1831,7 @@ components:
           description: "Name of the Failover in dr-<d>"
         uid:
           type: "string"
-          description: "Its uid: the correlation id"
+          description: "UID of the Failover, used as the correlation ID"
         step:
           type: "string"
           description: "e.g. Closing, Proving, Completed"
@@ -1642,7 +1854,7 @@ components:
     io.siterecovery.site.diagnosed.v1:
       title: "io.siterecovery.site.diagnosed.v1"
       type: "object"
-      description: "A change of a site's verdict."
+      description: "A change in a site's status."
       required:
         - "cluster"
         - "verdict"
@@ -1659,16 +1871,16 @@ components:
         since:
           type: "string"
           format: "date-time"
-          description: "When the condition began, as far as the witnesses know"
+          description: "When the site entered this status"
         witnesses:
           type: "array"
-          description: "The report of each witness, for display"
+          description: "The result of each health check, for display"
           items:
             type: "string"
         at:
           type: "string"
           format: "date-time"
-          description: "When the verdict was published"
+          description: "When the status was published"
     io.siterecovery.test-failover.ended.v1:
       title: "io.siterecovery.test-failover.ended.v1"
       type: "object"
@@ -1692,10 +1904,10 @@ components:
           description: "The group's name"
         test:
           type: "string"
-          description: "The TestFailover: <cluster>/<namespace>/<name>; the cluster is quorum for one in dr-<d>"
+          description: "The TestFailover: <cluster>/<namespace>/<name>; <cluster> is quorum if it was created in dr-<d>"
         uid:
           type: "string"
-          description: "The TestFailover's uid"
+          description: "UID of the TestFailover"
         result:
           type: "string"
           description: "Succeeded or Failed"
@@ -1708,38 +1920,38 @@ components:
           format: "date-time"
         cluster:
           type: "string"
-          description: "The cluster with the copies; absent if the test failed before there were any"
+          description: "The cluster that ran the test VMs; absent if the test failed before any were created"
         inconclusive:
           type: "boolean"
-          description: "Whether the test ended without a result about the group: a failover began, it could not begin itself, or it was deleted"
+          description: "Whether the test ended without showing if the group can be recovered: it could not start, was interrupted by a failover, or was deleted"
         writePauseMillis:
           type: "integer"
-          description: "How long writes in production waited for the snapshot, in milliseconds; 0 if that was too short to be seen"
+          description: "How long production writes were paused for the snapshot, in milliseconds; 0 if too short to measure"
           minimum: 0
         recoverySeconds:
           type: "integer"
-          description: "Time from the start of the first copy until all of them ran, in seconds"
+          description: "Time from starting the first test VM until all were running, in seconds"
           minimum: 0
         estimateSeconds:
           type: "integer"
-          description: "How long whole failovers of the group usually took before, in seconds"
+          description: "Typical duration of the group's previous failovers, in seconds"
           minimum: 0
         virtualMachines:
           type: "array"
-          description: "The copies, one by one"
+          description: "Result of each test VM"
           items:
             $ref: "#/components/schemas/Part"
         probes:
           type: "array"
-          description: "The probes, one by one"
+          description: "Result of each probe"
           items:
             $ref: "#/components/schemas/Part"
         orderedBy:
           type: "string"
-          description: "The user who ordered the test; absent if no API server vouches for a name"
+          description: "The user who requested the test; absent unless an API server verified the name"
     Part:
       type: "object"
-      description: "A VM's copy, or a probe."
+      description: "The result of a test VM or a probe."
       required:
         - "name"
         - "state"
@@ -1753,11 +1965,139 @@ components:
         message:
           type: "string"
           description: "Message for display"
+    io.siterecovery.recovery-run.step-taken.v1:
+      title: "io.siterecovery.recovery-run.step-taken.v1"
+      type: "object"
+      description: "A change in the state of a group or step of a recovery run."
+      required:
+        - "run"
+        - "uid"
+        - "step"
+        - "attempt"
+        - "state"
+        - "at"
+      properties:
+        run:
+          type: "string"
+          description: "Name of the RecoveryRun"
+        uid:
+          type: "string"
+          description: "The RecoveryRun's UID"
+        step:
+          type: "string"
+          description: "Name of the step, or namespace/name of a group"
+        attempt:
+          type: "integer"
+          description: "Number of the attempt"
+        state:
+          type: "string"
+          description: "As in status.steps of the run"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When it happened"
+        child:
+          type: "string"
+          description: "The Failover of the attempt"
+        message:
+          type: "string"
+          description: "Outcome of the attempt"
+    io.siterecovery.recovery-run.decided.v1:
+      title: "io.siterecovery.recovery-run.decided.v1"
+      type: "object"
+      description: "A decision that a recovery run accepted."
+      required:
+        - "run"
+        - "uid"
+        - "step"
+        - "attempt"
+        - "action"
+        - "at"
+      properties:
+        run:
+          type: "string"
+          description: "Name of the RecoveryRun"
+        uid:
+          type: "string"
+          description: "The RecoveryRun's UID"
+        step:
+          type: "string"
+          description: "Name of the step, or namespace/name of a group"
+        attempt:
+          type: "integer"
+          description: "Number of the attempt"
+        action:
+          type: "string"
+          description: "Approve, Reject, Retry, Skip or Confirm"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When it happened"
+        user:
+          type: "string"
+          description: "Who decided; absent if unknown"
+        reason:
+          type: "string"
+          description: "The reason that the user gave"
+    io.siterecovery.recovery-run.ended.v1:
+      title: "io.siterecovery.recovery-run.ended.v1"
+      type: "object"
+      description: "The outcome of a recovery run."
+      required:
+        - "run"
+        - "uid"
+        - "type"
+        - "dryRun"
+        - "state"
+        - "result"
+        - "message"
+        - "at"
+      properties:
+        run:
+          type: "string"
+          description: "Name of the RecoveryRun"
+        uid:
+          type: "string"
+          description: "The RecoveryRun's UID"
+        type:
+          type: "string"
+          description: "As in the spec of the run"
+        dryRun:
+          type: "boolean"
+          description: "Whether it was a dry run"
+        state:
+          type: "string"
+          description: "Completed or Failed"
+        result:
+          type: "string"
+          description: "As in the status of the run"
+        message:
+          type: "string"
+          description: "The outcome, for display"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When it happened"
+        plan:
+          type: "string"
+          description: "Name of the RecoveryPlan; absent for allGroups"
+        planDigest:
+          type: "string"
+          description: "Digest of the resolved plan; absent if there is none"
+        requestedBy:
+          type: "string"
+          description: "Who requested the run; absent if unknown"
+        rtoSeconds:
+          type: "integer"
+          description: "Duration of the outage; absent unless the run completed"
+        reportDigest:
+          type: "string"
+          description: "SHA-256 digest of what pgctl plan report -o json prints for the run"
   securitySchemes:
     reader:
       type: "scramSha512"
-      description: "The keys user and password of the Secret kafka-reader. If it has the key sasl.mechanism, that names the mechanism; with user.crt and user.key it is a client certificate."
+      description: "The user and password keys of the kafka-reader Secret. Its optional sasl.mechanism key selects the mechanism. If it has user.crt and user.key, use them as a client certificate."
   correlationIds:
     failover:
-      description: "uid of the Failover that the event is part of"
+      description: "UID of the Failover that the event belongs to"
       location: "$message.header#/ce_correlationid"

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,6 +42,12 @@ class ReleasedWorldE2E {
                     "app-server-1",
                     "app-server-2");
 
+    /** Each is a group, and a stage of a plan whose run waits for an approval between the two. */
+    private static final List<String> IN_PLAN = List.of("web-vm-1", "web-vm-2");
+
+    private static final List<String> ALL_VMS =
+            Stream.concat(VMS.stream(), IN_PLAN.stream()).toList();
+
     private final FailoverWorld in;
 
     ReleasedWorldE2E(FailoverWorld in) {
@@ -49,17 +56,65 @@ class ReleasedWorldE2E {
 
     @Test
     void is_taken_over_as_it_is() throws IOException {
-        // Both recordings have the same names, so this one needs a world of its own.
+        // All recordings have the same names, so this one needs a world of its own.
         try (var own = new FailoverWorld(EmbeddedWorld::start)) {
             ReleasedWorldE2E released = new ReleasedWorldE2E(own);
-            released.takesOver(RECORDED);
+            released.takesOver(RECORDED, ALL_VMS);
+            released.finishesTheRun();
+        }
+    }
+
+    @Test
+    void is_taken_over_from_format_8_too() throws IOException {
+        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+            ReleasedWorldE2E released = new ReleasedWorldE2E(own);
+            released.takesOver(RECORDED.resolveSibling("world-format-8"), VMS);
             released.optsIn();
         }
     }
 
     @Test
     void is_taken_over_from_the_first_format_too() throws IOException {
-        takesOver(RECORDED.resolveSibling("world-format-1"));
+        takesOver(RECORDED.resolveSibling("world-format-1"), VMS);
+    }
+
+    /**
+     * A run of format 9 goes on with its held group, and the objects get the fields of format 10.
+     */
+    private void finishesTheRun() {
+        PlanRuns runs = new PlanRuns(in.quorum);
+        in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
+        runs.bind("approver", "bob");
+        assertThat(FailoverWorld.phase(in.dr, NAMESPACE, "web-vm-2")).isEmpty();
+
+        runs.decide("bob", "waiting", "check", 1, "Approve");
+
+        assertThat(runs.end("waiting")).startsWith("Completed");
+        IN_PLAN.forEach(vm -> runs(in.dr, vm));
+        assertThat(
+                        runs.field(
+                                        "waiting",
+                                        "{.status.reportVersion} {.status.outcomes[*].virtualMachines[*].name}")
+                                .split(" ", -1))
+                .containsExactlyInAnyOrder("2", "web-vm-1", "web-vm-2");
+        assertThat(runs.field("checked", "{.status.state} {.status.reportVersion}").strip())
+                .isEqualTo("Completed");
+        NetworkSetup.eventually(
+                () ->
+                        in.dr.field(
+                                "pg",
+                                "web-vm-2",
+                                NAMESPACE,
+                                "{.status.planStage} {.metadata.annotations}"),
+                "\"position\":2",
+                "tier=second");
+        NetworkSetup.eventually(
+                () ->
+                        in.primary.ok(
+                                "get", "ns", NAMESPACE, "-o", "jsonpath={.metadata.annotations}"),
+                "released-boots",
+                "database-primary");
+        assertThat(in.world.drbd().doubleUses()).isEmpty();
     }
 
     /**
@@ -100,9 +155,9 @@ class ReleasedWorldE2E {
         assertThat(in.world.drbd().doubleUses()).isEmpty();
     }
 
-    private void takesOver(Path recorded) throws IOException {
+    private void takesOver(Path recorded, List<String> vms) throws IOException {
         in.world.controlPlane().kill();
-        RecordedWorld.load(in, recorded, VMS);
+        RecordedWorld.load(in, recorded, vms);
         Map<String, String> running = new LinkedHashMap<>();
         for (String vm : List.of("group-1-vm-1", "group-1-vm-2")) {
             running.put(vm, runs(in.dr, vm));
@@ -183,6 +238,7 @@ class ReleasedWorldE2E {
         healthy(in.dr, NAMESPACE, "moved");
         in.primary.apply(failover(CANONICAL, NAMESPACE, "refused", "steady", "cluster9"));
         FailoverWorld.refusal(in.primary, NAMESPACE, "refused");
+        startRun();
         in.primary.ok(
                 "annotate", "vmi", "app-server-1", "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
         in.at(
@@ -192,7 +248,36 @@ class ReleasedWorldE2E {
                         in.primary.apply(
                                 failover(ALIAS, NAMESPACE, "interrupted", "moving", "cluster2")),
                 () -> in.world.controlPlane().kill());
-        RecordedWorld.record(in, RECORDED, VMS);
+        RecordedWorld.record(in, RECORDED, ALL_VMS);
         in.world.controlPlane().revive();
+    }
+
+    private void startRun() {
+        for (String vm : IN_PLAN) {
+            in.primary.apply(group(CANONICAL, NAMESPACE, vm, vm));
+            healthy(in.primary, NAMESPACE, vm);
+        }
+        in.primary.ok("label", "pg", "web-vm-2", "tier=second", "-n", NAMESPACE);
+        in.quorum.apply(
+                """
+                apiVersion: siterecovery.trilio.io/v1alpha1
+                kind: RecoveryPlan
+                metadata: {name: web, namespace: dr-prod}
+                spec:
+                  stages:
+                    - name: first
+                      groups: [{namespace: production, name: web-vm-1}]
+                      after: [{name: check, approval: {users: [bob]}}]
+                    - name: second
+                      selector: {namespaces: [production], matchLabels: {tier: second}}
+                """);
+        PlanRuns runs = new PlanRuns(in.quorum);
+        in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
+        runs.bind("operator", "alice");
+        runs.waitFor("recoveryplan/web", "{.status.groupCount}", "2");
+        runs.start("checked", "plan: web, type: planned, targetCluster: dr, dryRun: true");
+        assertThat(runs.end("checked")).startsWith("Completed");
+        runs.start("waiting", "plan: web, type: planned, targetCluster: dr");
+        runs.waitFor("recoveryrun/waiting", "{.status.phase}", "Waiting");
     }
 }
