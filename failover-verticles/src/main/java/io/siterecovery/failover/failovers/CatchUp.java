@@ -3,18 +3,24 @@ package io.siterecovery.failover.failovers;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.Topics;
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.Lag;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.ViewLag;
 import io.siterecovery.platform.EventWriter;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Measures what the control plane's lag has cost each failover. {@link Lag} draws the conclusions.
+ * Measures what the control plane's lag and the target's backlog have cost each failover. {@link
+ * Lag} draws the conclusions.
  */
 final class CatchUp {
     /** The end of the facts' topic, read after a deadline had passed. */
@@ -23,6 +29,7 @@ final class CatchUp {
     private final TenantRuntime runtime;
     private final ViewLag view;
     private final EventWriter kafka;
+    private final StartProgress starts = new StartProgress();
 
     CatchUp(DeploymentServices services) {
         this.runtime = services.runtime();
@@ -33,7 +40,20 @@ final class CatchUp {
     Lag lag(Stored stored, FailoverMemory memory, Instant now) {
         Instant since =
                 Objects.requireNonNullElse(memory.advancedAt, stored.fact().meta().createdAt());
-        return new Lag(view.isBehind(now), view.lostSince(since, now));
+        Instant from =
+                stored.state() instanceof StartingVms starting
+                        ? starts.countsFrom(starting.plan().target(), since)
+                        : since;
+        return new Lag(
+                view.isBehind(now), Duration.between(since, from).plus(view.lostSince(from, now)));
+    }
+
+    /** Notes how far the target has come with the VMs of a failover. */
+    void starting(Site target, FailoverMemory memory, Instant now) {
+        List<VirtualMachineInstanceFact> instances =
+                target.members().stream().flatMap(member -> member.instance().stream()).toList();
+        long running = instances.stream().filter(VirtualMachineInstanceFact::isRunning).count();
+        starts.observe(memory, target.cluster(), instances.size(), running, now);
     }
 
     /** The new deadline runs from the decision, although the write may have waited in a queue. */

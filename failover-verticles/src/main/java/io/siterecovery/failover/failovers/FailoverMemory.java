@@ -35,6 +35,7 @@ final class FailoverMemory {
     @Nullable Check affectedGroups;
     boolean desiredStateShown;
     int leaseDeleteAttempts;
+    long startMilestones;
     @Nullable String forcingClient;
 
     /** When this instance last decided on a state with a deadline of its own. */

@@ -346,6 +346,10 @@ public final class Failovers implements Capability {
             memory.lookUpClient(() -> fieldManagers.of(stored.order().name(), stored.fact()));
         }
         Observation observed = observe(state, group, memory, stored.order());
+        if (state instanceof FailoverState.StartingVms) {
+            group.site(state.plan().target())
+                    .ifPresent(target -> catchUp.starting(target, memory, observed.now()));
+        }
         Lag lag = catchUp.lag(stored, memory, observed.now());
         Active extended = lag.extend(state);
         if (lag.holds(state, observed)) {

@@ -23,7 +23,8 @@ import java.util.function.Function;
  * nothing, and a step that needs reports waits for current ones.
  *
  * @param behind a node agent's last heartbeat has expired, and a later one may be waiting unread
- * @param lost how long the control plane has been behind since the step's deadline was set
+ * @param lost how long the control plane has been behind since the step's deadline was set, or the
+ *     target has been busy starting VMs
  */
 public record Lag(boolean behind, Duration lost) {
 
