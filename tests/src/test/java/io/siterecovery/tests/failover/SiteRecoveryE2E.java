@@ -147,7 +147,7 @@ class SiteRecoveryE2E {
 
     @Test
     @Order(5)
-    void force_start_knows_the_stages_without_the_quorum_cluster() {
+    void force_start_follows_the_stages_without_the_quorum_cluster() {
         in.dr.ok(
                 "wait",
                 "pg",
@@ -158,7 +158,7 @@ class SiteRecoveryE2E {
         in.world.apiServer("cluster3").stop();
         in.world.powerOff("cluster1");
 
-        String said = pgctl.type("force-start --from cluster1 --dry-run").text();
+        String said = pgctl.type("force-start --from cluster1 --accept-loss --timeout 60").text();
 
         assertThat(said)
                 .containsSubsequence(
@@ -166,6 +166,9 @@ class SiteRecoveryE2E {
                         "Plan shop, stage 2 (app): default/shop",
                         "Plan shop, stage 3 (web): production/front",
                         "hooks, checks and approvals are skipped");
+        assertThat(starts(WEB)).as(said).isNotEmpty();
+        assertThat(lastStart(DATA)).as(said).isLessThan(firstStart(APP));
+        assertThat(lastStart(APP)).as(said).isLessThan(firstStart(WEB));
     }
 
     /** Types at most two commands and the approval, and returns them without the names of runs. */
