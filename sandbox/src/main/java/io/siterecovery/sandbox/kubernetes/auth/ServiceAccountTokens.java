@@ -19,8 +19,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,11 @@ public final class ServiceAccountTokens {
     private static final String EXTRA = "authentication.kubernetes.io/";
     private static final String CLAIMS = "kubernetes.io";
     private static final int KEY_BITS = 256;
+
+    private static final int MAX_VERIFIED = 1_000;
+
+    /** Tokens with a good signature. Verifying one costs more than serving most requests. */
+    private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
     private final ObjectStore store;
     private final ObjectTable accounts;
@@ -78,8 +85,11 @@ public final class ServiceAccountTokens {
     public Optional<User> check(String token, List<String> audiences) {
         String[] parts = token.split("\\.", -1);
         try {
-            if (parts.length != 3 || !verifies(parts)) {
+            if (parts.length != 3 || !(verified.contains(token) || verifies(parts))) {
                 return Optional.empty();
+            }
+            if (verified.size() < MAX_VERIFIED) {
+                verified.add(token);
             }
             JsonNode claims = Json.parse(Base64.getUrlDecoder().decode(parts[1]));
             long now = Instant.now().getEpochSecond();
