@@ -254,6 +254,14 @@
         <integration.tests>!essential &amp; !full</integration.tests>
       </properties>
     </profile>
+    <!-- The second tier without its most expensive tests, for a machine that is too slow for them. -->
+    <profile>
+      <id>remaining-short</id>
+      <properties>
+        <unit.tests>thorough &amp; !lengthy &amp; !full</unit.tests>
+        <integration.tests>!essential &amp; !lengthy &amp; !full</integration.tests>
+      </properties>
+    </profile>
     <!-- A test named with -Dtest or -Dit.test runs regardless of its tier. -->
     <profile>
       <id>named</id>

@@ -17,11 +17,18 @@ class RescuesTest {
     private static final Set<FaultKind> FAULTS = FaultKind.ofRescues();
 
     @Test
+    void all_runs_that_can_in_100_schedules() {
+        run(100);
+    }
+
+    @Test
+    @Tag("lengthy")
     void all_runs_that_can_in_1000_schedules() {
         run(1_000);
     }
 
     @Test
+    @Tag("lengthy")
     void all_faults_of_rescues_and_of_the_control_plane_in_300_schedules() {
         run(300, FaultKind.mixed());
     }

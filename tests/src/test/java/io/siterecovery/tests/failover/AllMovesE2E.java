@@ -11,7 +11,7 @@ import org.junit.platform.suite.api.Suite;
 @Suite
 @ConfigurationParameter(
         key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME,
-        value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
+        value = "io.siterecovery.tests.failover.SharedWorldsLast")
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(".*E2E")
 @ExcludeClassNamePatterns({AllTroublesE2E.TROUBLES, ".*\\.All[A-Z]\\w+"})

@@ -13,7 +13,7 @@ import org.junit.platform.suite.api.Suite;
 @Suite(failIfNoTests = false)
 @ConfigurationParameter(
         key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME,
-        value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
+        value = "io.siterecovery.tests.failover.SharedWorldsLast")
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(AllTroublesE2E.TROUBLES)
 class AllTroublesE2E {

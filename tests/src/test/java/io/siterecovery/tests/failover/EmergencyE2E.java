@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Emergency failovers: a site is lost, and returns. */
+@Tag("lengthy")
 class EmergencyE2E {
 
     private static final String NAMESPACE = "production";

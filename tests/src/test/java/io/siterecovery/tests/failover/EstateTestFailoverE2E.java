@@ -12,12 +12,14 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.sandbox.players.LinstorHttps;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a VM with a boot disk from CDI, a TPM, a local CD and a Multus network, with a LINSTOR
  * controller that wants TLS and a token. It has a world of its own, because it changes the zone.
  */
+@Tag("lengthy")
 class EstateTestFailoverE2E {
 
     private static final String NAMESPACE = "staging";

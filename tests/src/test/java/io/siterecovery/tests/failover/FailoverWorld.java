@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -32,6 +33,12 @@ final class FailoverWorld implements AutoCloseable {
     private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
 
     private static final Duration GUEST = Duration.ofMillis(400);
+
+    static {
+        // Most conditions start kubectl. Ten of those a second slow down what the test waits for.
+        Awaitility.setDefaultPollInterval(
+                (count, _) -> Duration.ofMillis(Math.min(100L * count, 1_000)));
+    }
 
     final EmbeddedWorld world;
     final Kubectl primary;

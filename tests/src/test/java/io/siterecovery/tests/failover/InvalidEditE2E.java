@@ -11,9 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A protected group keeps its last valid definition while an edit makes its object invalid. */
+@Tag("lengthy")
 class InvalidEditE2E {
     private static final String GROUP = "tiebreaker-primary";
     private static final String VALID = group(CANONICAL, NAMESPACE, GROUP, GROUP);

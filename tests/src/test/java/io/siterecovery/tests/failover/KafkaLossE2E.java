@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Order(1)
 @Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith({FailoverWorld.Idle.class, OnboardedWorld.Shared.class})
+@ExtendWith(OnboardedWorld.Shared.class)
 class KafkaLossE2E {
 
     private OnboardedWorld onboarded;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Order(2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith({FailoverWorld.Idle.class, OnboardedWorld.Shared.class})
+@ExtendWith(OnboardedWorld.Shared.class)
 class OnboardedDeploymentsE2E {
 
     private static final String HAS = "jsonpath={.status.namespaces}";

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The web page with the real onboarding API. {@link SiteManagerE2E} uses a stand-in. */
 @Order(1)
-@ExtendWith({FailoverWorld.Idle.class, OnboardedWorld.Shared.class})
+@ExtendWith(OnboardedWorld.Shared.class)
+@Tag("lengthy")
 class OnboardedPageE2E {
 
     private static final String GROUP = "production/group-1";

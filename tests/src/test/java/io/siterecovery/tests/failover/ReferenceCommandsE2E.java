@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * docs/differences.md} lists must fail.
  */
 @Order(1)
+@Tag("lengthy")
 class ReferenceCommandsE2E {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

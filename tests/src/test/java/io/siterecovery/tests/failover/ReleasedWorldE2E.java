@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -65,6 +66,7 @@ class ReleasedWorldE2E {
     }
 
     @Test
+    @Tag("lengthy")
     void is_taken_over_from_format_8_too() throws IOException {
         try (var own = new FailoverWorld(EmbeddedWorld::start)) {
             ReleasedWorldE2E released = new ReleasedWorldE2E(own);

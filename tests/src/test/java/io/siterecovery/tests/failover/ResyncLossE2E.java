@@ -5,9 +5,11 @@ import static io.siterecovery.tests.failover.SiteDrill.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The active site is lost while the other one is still being resynced. */
+@Tag("lengthy")
 class ResyncLossE2E {
     private static final String VM = "tiebreaker-primary";
 

@@ -18,9 +18,11 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** DRBD taints a node of the target: which orders remove the taint, and which are refused. */
+@Tag("lengthy")
 class TaintsE2E {
 
     private static final String LOST = "drbd.linbit.com/lost-quorum";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many groups move during random faults. A seed determines the faults and their times. */
+@Tag("lengthy")
 class TroubledE2E {
 
     private static final List<Trouble> TROUBLES = List.of(Trouble.values());
