@@ -24,14 +24,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Definitions that a failover needs are copied to the other site in advance, and kept up to date.
  */
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(FailoverWorld.Idle.class)
 @Tag("lengthy")
 class DefinitionsE2E {
 

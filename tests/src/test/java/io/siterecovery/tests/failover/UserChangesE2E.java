@@ -16,12 +16,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What users create and edit at either site is neither deleted nor reverted. */
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(FailoverWorld.Idle.class)
 @Tag("lengthy")
 class UserChangesE2E {
 
