@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the life cycle of a deployment in Chromium against the quickstart, with axe on each view.
  */
+@Tag("lengthy")
 class ConsoleE2E {
 
     private static final Path HOME = Path.of("..").toAbsolutePath().normalize();

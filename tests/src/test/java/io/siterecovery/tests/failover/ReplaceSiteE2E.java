@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The primary site is destroyed. An operator follows the printed advice up to the failback. */
+@Tag("lengthy")
 class ReplaceSiteE2E {
 
     private static final String NAMESPACE = "production";

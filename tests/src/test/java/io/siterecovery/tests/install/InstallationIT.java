@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/operations.md, on three clusters without any part of Site Recovery. These have Kubernetes'
  * own programs, or embedded API servers where those cannot be installed.
  */
+@Tag("lengthy")
 class InstallationIT {
 
     private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("lengthy")
 class LinstorIT {
 
     private static final String PAGE = "docs/linstor.md";
