@@ -282,12 +282,18 @@ public final class TestObjects {
         } catch (KubernetesFailure failure) {
             boolean ours =
                     failure.reason() == Reason.ALREADY_EXISTS
-                            && (kind.equals(ResourceKind.NETWORK_POLICY)
-                                    || label(read(kind, in, name)).equals(test));
+                            && (kind.equals(ResourceKind.NETWORK_POLICY) || isOwn(kind, in, name));
             if (!ours) {
                 throw failure;
             }
         }
+    }
+
+    /** Another test's object may have been deleted since it was found to exist. */
+    private boolean isOwn(ResourceKind kind, String in, String name) {
+        return await(cluster.get(kind, in, name))
+                .filter(found -> label(KubernetesJson.tree(found)).equals(test))
+                .isPresent();
     }
 
     public ObjectNode object(ResourceKind kind, String in, String name) {

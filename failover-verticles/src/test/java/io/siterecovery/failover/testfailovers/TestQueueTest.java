@@ -10,8 +10,12 @@ import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.testfailovers.TestQueue.Turn;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.vertx.core.Future;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +41,28 @@ class TestQueueTest {
     void a_test_that_loses_the_namespace_to_another_is_retried() {
         make(ResourceKind.NAMESPACE, "", "payroll", Map.of(ApiGroups.TEST_LABEL, "uid-2"));
         assertThatThrownBy(new TestObjects(site, "payroll", "uid-1")::createNamespace)
+                .isInstanceOfSatisfying(
+                        KubernetesFailure.class,
+                        f -> assertThat(f.reason()).isEqualTo(Reason.CONFLICT));
+    }
+
+    @Test
+    void a_test_is_also_retried_if_the_other_has_just_deleted_the_namespace() {
+        InvocationHandler goneAfterCreate =
+                (_, method, arguments) ->
+                        method.getName().equals("create")
+                                ? Future.failedFuture(
+                                        new KubernetesFailure(
+                                                Reason.ALREADY_EXISTS, 409, "already exists"))
+                                : method.invoke(site, arguments);
+        KubernetesApi racing =
+                (KubernetesApi)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {KubernetesApi.class},
+                                goneAfterCreate);
+
+        assertThatThrownBy(new TestObjects(racing, "payroll", "uid-1")::createNamespace)
                 .isInstanceOfSatisfying(
                         KubernetesFailure.class,
                         f -> assertThat(f.reason()).isEqualTo(Reason.CONFLICT));
