@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Test;
 /** The group, the zone, a dry run and the failover say the same about a loss, and it is true. */
 class DataLossE2E {
 
+    /** DRBD counts whole blocks, and the simulated guest fills one with fewer writes than this. */
+    private static final int WRITES_TO_FILL_A_BLOCK = 20;
+
     private static final String NAMESPACE = "production";
     private static final String ASYNC = "async";
     private static final String FORCED = "forced";
@@ -146,7 +149,10 @@ class DataLossE2E {
             drbd.cutLinks(PRIMARY_NODES, OTHER_NODES);
             long written = drbd.writes().of(NAMESPACE + "/" + ASYNC);
             await().atMost(TIMEOUT)
-                    .until(() -> drbd.writes().of(NAMESPACE + "/" + ASYNC) > written);
+                    .until(
+                            () ->
+                                    drbd.writes().of(NAMESPACE + "/" + ASYNC)
+                                            > written + WRITES_TO_FILL_A_BLOCK);
             drbd.admin().expireTimeouts();
             eventually(
                     () ->

@@ -35,6 +35,7 @@ final class FailoverWorld implements AutoCloseable {
     private static final Duration GUEST = Duration.ofMillis(400);
 
     static {
+        Awaitility.setDefaultPollDelay(Duration.ofMillis(100));
         // Most conditions start kubectl. Ten of those a second slow down what the test waits for.
         Awaitility.setDefaultPollInterval(
                 (count, _) -> Duration.ofMillis(Math.min(100L * count, 1_000)));
