@@ -23,7 +23,10 @@ public record Decision(FailoverState next, List<Effect> effects) {
     public boolean awaitsHeartbeats(Observation observed) {
         boolean readsAgents =
                 switch (next) {
-                    case Proving _, AwaitingOperator _, Granting _ -> true;
+                    // A run holds hundreds of groups at once. DRBD's reports still wake them, and
+                    // each is verified again at its release.
+                    case Proving s -> !s.held();
+                    case AwaitingOperator _, Granting _ -> true;
                     // An emergency failover depends on which agents of the source are still
                     // reporting.
                     case StoppingVms s -> s.plan().isEmergency();
