@@ -562,4 +562,55 @@ spec:
                 - p95Seconds
                 - samples
                 - basis
+              failure:
+                description: "Why the failover was refused or has failed, or why a dry run would be."
+                type: string
+                maxLength: 32768
+              taintConflict:
+                description: Set if the failover was refused because removing taints would affect other groups.
+                type: object
+                properties:
+                  cluster:
+                    description: Cluster with the tainted nodes.
+                    type: string
+                    maxLength: 253
+                  groups:
+                    description: Groups with VMs on those nodes. Those of other deployments are only counted.
+                    type: array
+                    items:
+                      type: string
+                    maxItems: 4096
+                  canForce:
+                    description: True if force would override the check.
+                    type: boolean
+                required:
+                - cluster
+                - groups
+                - canForce
+              manualCommands:
+                description: Commands that the failover is waiting for.
+                type: array
+                items:
+                  type: object
+                  properties:
+                    node:
+                      description: Node to run it on. Unset for a command of the LINSTOR client.
+                      type: string
+                      maxLength: 253
+                    command:
+                      description: The command line.
+                      type: string
+                      maxLength: 2048
+                  required:
+                  - command
+                maxItems: 1024
+              forcedThrough:
+                description: "Client that set spec.force. Clients choose this name, so it is not verified."
+                type: string
+                maxLength: 1024
+              discardedBytes:
+                description: "Size of the diverged data that a repair was approved to discard, in bytes. Unset if it is unknown."
+                type: integer
+                format: int64
+                minimum: 0
     storage: true

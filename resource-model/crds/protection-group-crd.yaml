@@ -436,6 +436,12 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
+              rpoSeconds:
+                description: Recovery point objective. A critical finding is raised when the standby site has not been known to be in sync for this many seconds.
+                type: integer
+                format: int32
+                minimum: 1
+                maximum: 604800
             x-kubernetes-validations:
             - rule: has(self.virtualMachines) || has(self.selector)
               message: spec.virtualMachines or spec.selector is required
@@ -562,6 +568,19 @@ spec:
                             description: Time when the volume entered this state.
                             type: string
                             format: date-time
+                          standby:
+                            description: "The data at the standby site, relative to the active site. Asynchronous: it lacks only the writes in flight."
+                            type: string
+                            enum:
+                            - InSync
+                            - Asynchronous
+                            - Behind
+                            - Diverged
+                            - Unknown
+                          lastInSync:
+                            description: Time when the standby site was last known to have all writes. Unset while it has them.
+                            type: string
+                            format: date-time
                         required:
                         - pvc
                       maxItems: 64
@@ -639,6 +658,33 @@ spec:
                       - memoryBytes
                       - cpuMillis
                       - vmSize
+                    availability:
+                      description: Whether the VM does its work at the active site. Stopped means on purpose. It is the same on every cluster.
+                      type: string
+                      enum:
+                      - Running
+                      - CannotWrite
+                      - Stopped
+                      - Down
+                      - Unknown
+                    ranAtBothSites:
+                      description: The last time that the VM ran at both sites at once.
+                      type: object
+                      properties:
+                        at:
+                          description: Time when it was observed.
+                          type: string
+                          format: date-time
+                        restarted:
+                          description: True once the VM has been stopped or restarted.
+                          type: boolean
+                      required:
+                      - at
+                      - restarted
+                    ranElsewhereOn:
+                      description: Standby site at which the VM could write. Set until the replicas agree again.
+                      type: string
+                      maxLength: 253
                   required:
                   - name
                   - state
@@ -833,4 +879,143 @@ spec:
                 - plan
                 - stage
                 - position
+              findings:
+                description: "Findings about the group, the most severe first. The ProtectionZone lists those of the whole deployment."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    severity:
+                      description: "Critical: VMs are down, or could not be recovered. Warning: a risk. Info: advice."
+                      type: string
+                      enum:
+                      - Critical
+                      - Warning
+                      - Info
+                    reason:
+                      description: "Machine-readable reason, which pgctl explain describes."
+                      type: string
+                      maxLength: 128
+                    about:
+                      description: "The site, group, plan or run that the finding is about. Unset if it sums up several."
+                      type: object
+                      properties:
+                        kind:
+                          description: "Site, or the kind of the object."
+                          type: string
+                          maxLength: 63
+                        namespace:
+                          description: "Namespace of a VM, or of a group's VMs."
+                          type: string
+                          maxLength: 63
+                        name:
+                          description: Name of the site or the object.
+                          type: string
+                          maxLength: 253
+                      required:
+                      - kind
+                      - name
+                    since:
+                      description: "Time when the situation began, or was first observed."
+                      type: string
+                      format: date-time
+                    subjects:
+                      description: "The first of the affected VMs, groups or sites."
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          kind:
+                            description: "Site, or the kind of the object."
+                            type: string
+                            maxLength: 63
+                          namespace:
+                            description: "Namespace of a VM, or of a group's VMs."
+                            type: string
+                            maxLength: 63
+                          name:
+                            description: Name of the site or the object.
+                            type: string
+                            maxLength: 253
+                        required:
+                        - kind
+                        - name
+                      maxItems: 10
+                    count:
+                      description: "Number of subjects, including those that are not listed."
+                      type: integer
+                      format: int32
+                      minimum: 0
+                    message:
+                      description: "What is the case, in one line."
+                      type: string
+                      maxLength: 1024
+                    details:
+                      description: "Technical details, one line each."
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 1024
+                      maxItems: 20
+                    action:
+                      description: "The next step. Unset if there is none, or if it would be refused."
+                      type: object
+                      properties:
+                        type:
+                          description: "What to do with the site, group or run that the finding is about."
+                          type: string
+                          enum:
+                          - RecoverSite
+                          - FailOver
+                          - FailBack
+                          - Repair
+                          - Approve
+                          - Decide
+                          - WatchRun
+                          - WatchFailover
+                          - RunCommands
+                          - ReplaceCredential
+                          - Unfreeze
+                          - Explain
+                        target:
+                          description: "The site to fail over to, or whose data a repair keeps."
+                          type: string
+                          maxLength: 253
+                        name:
+                          description: "The Failover to watch, the step to approve, or the role of the site with the credential."
+                          type: string
+                          maxLength: 256
+                        emergency:
+                          description: True for an emergency failover.
+                          type: boolean
+                        confirm:
+                          description: True if a user may have to confirm that the source is off.
+                          type: boolean
+                        commands:
+                          description: Commands for an administrator. Further ones follow when these have run.
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              node:
+                                description: Node to run it on. Unset for a command of the LINSTOR client.
+                                type: string
+                                maxLength: 253
+                              command:
+                                description: The command line.
+                                type: string
+                                maxLength: 2048
+                            required:
+                            - command
+                          maxItems: 1024
+                      required:
+                      - type
+                  required:
+                  - severity
+                  - reason
+                  - subjects
+                  - count
+                  - message
+                  - details
+                maxItems: 100
     storage: true

@@ -200,4 +200,22 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - type
+              sync:
+                description: Progress of the initial sync.
+                type: object
+                properties:
+                  percent:
+                    description: Share of the data that has been copied.
+                    type: integer
+                    format: int32
+                    minimum: 0
+                    maximum: 100
+                  leftBytes:
+                    description: Bytes that remain to be copied.
+                    type: integer
+                    format: int64
+                    minimum: 0
+                required:
+                - percent
+                - leftBytes
     storage: true

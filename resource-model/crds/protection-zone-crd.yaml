@@ -361,6 +361,9 @@ spec:
                       items:
                         type: string
                       maxItems: 16
+                    checking:
+                      description: "True in the first seconds after the site stopped answering, until DRBD shows whether it is down."
+                      type: boolean
                   required:
                   - name
                   - verdict
@@ -476,4 +479,147 @@ spec:
                   - at
                   - bytes
                 maxItems: 200
+              findings:
+                description: "What users should know about the deployment, the most urgent first."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    severity:
+                      description: "Critical: VMs are down, or could not be recovered. Warning: a risk. Info: advice."
+                      type: string
+                      enum:
+                      - Critical
+                      - Warning
+                      - Info
+                    reason:
+                      description: "Machine-readable reason, which pgctl explain describes."
+                      type: string
+                      maxLength: 128
+                    about:
+                      description: "The site, group, plan or run that the finding is about. Unset if it sums up several."
+                      type: object
+                      properties:
+                        kind:
+                          description: "Site, or the kind of the object."
+                          type: string
+                          maxLength: 63
+                        namespace:
+                          description: "Namespace of a VM, or of a group's VMs."
+                          type: string
+                          maxLength: 63
+                        name:
+                          description: Name of the site or the object.
+                          type: string
+                          maxLength: 253
+                      required:
+                      - kind
+                      - name
+                    since:
+                      description: "Time when the situation began, or was first observed."
+                      type: string
+                      format: date-time
+                    subjects:
+                      description: "The first of the affected VMs, groups or sites."
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          kind:
+                            description: "Site, or the kind of the object."
+                            type: string
+                            maxLength: 63
+                          namespace:
+                            description: "Namespace of a VM, or of a group's VMs."
+                            type: string
+                            maxLength: 63
+                          name:
+                            description: Name of the site or the object.
+                            type: string
+                            maxLength: 253
+                        required:
+                        - kind
+                        - name
+                      maxItems: 10
+                    count:
+                      description: "Number of subjects, including those that are not listed."
+                      type: integer
+                      format: int32
+                      minimum: 0
+                    message:
+                      description: "What is the case, in one line."
+                      type: string
+                      maxLength: 1024
+                    details:
+                      description: "Technical details, one line each."
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 1024
+                      maxItems: 20
+                    action:
+                      description: "The next step. Unset if there is none, or if it would be refused."
+                      type: object
+                      properties:
+                        type:
+                          description: "What to do with the site, group or run that the finding is about."
+                          type: string
+                          enum:
+                          - RecoverSite
+                          - FailOver
+                          - FailBack
+                          - Repair
+                          - Approve
+                          - Decide
+                          - WatchRun
+                          - WatchFailover
+                          - RunCommands
+                          - ReplaceCredential
+                          - Unfreeze
+                          - Explain
+                        target:
+                          description: "The site to fail over to, or whose data a repair keeps."
+                          type: string
+                          maxLength: 253
+                        name:
+                          description: "The Failover to watch, the step to approve, or the role of the site with the credential."
+                          type: string
+                          maxLength: 256
+                        emergency:
+                          description: True for an emergency failover.
+                          type: boolean
+                        confirm:
+                          description: True if a user may have to confirm that the source is off.
+                          type: boolean
+                        commands:
+                          description: Commands for an administrator. Further ones follow when these have run.
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              node:
+                                description: Node to run it on. Unset for a command of the LINSTOR client.
+                                type: string
+                                maxLength: 253
+                              command:
+                                description: The command line.
+                                type: string
+                                maxLength: 2048
+                            required:
+                            - command
+                          maxItems: 1024
+                      required:
+                      - type
+                  required:
+                  - severity
+                  - reason
+                  - subjects
+                  - count
+                  - message
+                  - details
+                maxItems: 100
+              reportedAt:
+                description: "Time when a control plane last confirmed this status. It is renewed every 20 seconds; after 60 seconds, the status is stale."
+                type: string
+                format: date-time
     storage: true

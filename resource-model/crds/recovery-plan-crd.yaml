@@ -171,6 +171,10 @@ spec:
                                 format: int32
                                 minimum: 0
                                 maximum: 86400
+                              instructions:
+                                description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                type: string
+                                maxLength: 1024
                             required:
                             - users
                           job:
@@ -327,6 +331,10 @@ spec:
                                 format: int32
                                 minimum: 0
                                 maximum: 86400
+                              instructions:
+                                description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                type: string
+                                maxLength: 1024
                             required:
                             - users
                           job:
@@ -517,6 +525,10 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 86400
+                        instructions:
+                          description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                          type: string
+                          maxLength: 1024
                       required:
                       - users
                     job:
@@ -673,6 +685,10 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 86400
+                        instructions:
+                          description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                          type: string
+                          maxLength: 1024
                       required:
                       - users
                     job:
@@ -829,6 +845,10 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 86400
+                        instructions:
+                          description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                          type: string
+                          maxLength: 1024
                       required:
                       - users
                     job:
@@ -1086,7 +1106,7 @@ spec:
                 type: integer
                 format: int32
               conditions:
-                description: Conditions of the plan. Ready is False if the plan is invalid. MeetsObjective compares the forecast with spec.rtoSeconds.
+                description: "Conditions of the plan. Ready is False if the plan is invalid, or one of its groups is not ready. MeetsObjective compares the forecast with spec.rtoSeconds."
                 type: array
                 items:
                   type: object

@@ -349,6 +349,10 @@ spec:
                                         format: int32
                                         minimum: 0
                                         maximum: 86400
+                                      instructions:
+                                        description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                        type: string
+                                        maxLength: 1024
                                     required:
                                     - users
                                   job:
@@ -505,6 +509,10 @@ spec:
                                         format: int32
                                         minimum: 0
                                         maximum: 86400
+                                      instructions:
+                                        description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                        type: string
+                                        maxLength: 1024
                                     required:
                                     - users
                                   job:
@@ -695,6 +703,10 @@ spec:
                                   format: int32
                                   minimum: 0
                                   maximum: 86400
+                                instructions:
+                                  description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                  type: string
+                                  maxLength: 1024
                               required:
                               - users
                             job:
@@ -851,6 +863,10 @@ spec:
                                   format: int32
                                   minimum: 0
                                   maximum: 86400
+                                instructions:
+                                  description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                  type: string
+                                  maxLength: 1024
                               required:
                               - users
                             job:
@@ -1007,6 +1023,10 @@ spec:
                                   format: int32
                                   minimum: 0
                                   maximum: 86400
+                                instructions:
+                                  description: What the approver should check or do first. It is shown wherever the run asks for the approval.
+                                  type: string
+                                  maxLength: 1024
                               required:
                               - users
                             job:
@@ -1699,4 +1719,50 @@ spec:
                   - dataLoss
                   - dataLossDetail
                 maxItems: 512
+              summary:
+                description: The message without its instructions for users of kubectl. Unset if it has none.
+                type: string
+                maxLength: 32768
+              awaited:
+                description: Decisions that the run is waiting for.
+                type: array
+                items:
+                  type: object
+                  properties:
+                    step:
+                      description: Name of the step.
+                      type: string
+                      maxLength: 256
+                    attempt:
+                      description: Attempt that a decision must name.
+                      type: integer
+                      format: int32
+                    actions:
+                      description: Actions that the run accepts.
+                      type: array
+                      items:
+                        type: string
+                        enum:
+                        - Approve
+                        - Reject
+                        - Retry
+                        - Skip
+                        - Confirm
+                      maxItems: 8
+                    approvers:
+                      description: Users who may approve. Unset unless the step is an approval.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 256
+                      maxItems: 16
+                    instructions:
+                      description: What the plan asks the approver to check.
+                      type: string
+                      maxLength: 1024
+                  required:
+                  - step
+                  - attempt
+                  - actions
+                maxItems: 320
     storage: true

@@ -78,7 +78,7 @@ channels:
         bindingVersion: "0.5.0"
   operations:
     address: "dr-{deployment}.operations"
-    description: "Operation steps, site status changes, test failover reports and recovery runs."
+    description: "Operation steps, site status changes, findings, test failover reports and recovery runs."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -95,6 +95,8 @@ channels:
         $ref: "#/components/messages/io.siterecovery.recovery-run.decided.v1"
       io.siterecovery.recovery-run.ended.v1:
         $ref: "#/components/messages/io.siterecovery.recovery-run.ended.v1"
+      io.siterecovery.finding.changed.v1:
+        $ref: "#/components/messages/io.siterecovery.finding.changed.v1"
     bindings:
       kafka:
         partitions: 1
@@ -862,6 +864,37 @@ components:
             requestedBy: "prod-operator"
             rtoSeconds: 184
             reportDigest: "sha256:2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"
+    io.siterecovery.finding.changed.v1:
+      name: "io.siterecovery.finding.changed.v1"
+      summary: "A change in the findings of a deployment. The key identifies the finding."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.finding.changed.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.finding.changed.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<reason>[/<site, group, plan or run>]"
+            pattern: "^[^/]+(/[^/]+){0,2}$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            change: "Raised"
+            severity: "Critical"
+            reason: "CannotWrite"
+            since: "2026-12-21T08:20:05Z"
+            subjects:
+              - "VirtualMachine/staging/web-vm-1"
+            count: 1
+            message: "staging/web-tier: 1 of 2 VMs cannot write on cluster1: web-vm-1"
+            action: "FailOver"
+            at: "2026-12-21T08:20:06Z"
     asReceived:
       name: "as received"
       summary: "A record that failed schema validation."
@@ -2139,6 +2172,51 @@ components:
         reportDigest:
           type: "string"
           description: "SHA-256 digest of what pgctl plan report -o json prints for the run"
+    io.siterecovery.finding.changed.v1:
+      title: "io.siterecovery.finding.changed.v1"
+      type: "object"
+      description: "A change in the findings of a deployment. The key identifies the finding."
+      required:
+        - "change"
+        - "severity"
+        - "reason"
+        - "since"
+        - "subjects"
+        - "count"
+        - "message"
+        - "at"
+      properties:
+        change:
+          type: "string"
+          description: "Raised, Changed or Resolved"
+        severity:
+          type: "string"
+          description: "Critical, Warning or Info"
+        reason:
+          type: "string"
+          description: "The reason, as in the status of the ProtectionZone"
+        since:
+          type: "string"
+          format: "date-time"
+          description: "When the situation began, or was first observed"
+        subjects:
+          type: "array"
+          description: "The first of the affected VMs, groups or sites, as <kind>/[<namespace>/]<name>"
+          items:
+            type: "string"
+        count:
+          type: "integer"
+          description: "The number of subjects, including those that are not listed"
+        message:
+          type: "string"
+          description: "What is the case, for display"
+        action:
+          type: "string"
+          description: "The type of the next step; absent if there is none"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When the change was published"
   securitySchemes:
     reader:
       type: "scramSha512"

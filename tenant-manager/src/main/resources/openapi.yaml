@@ -369,6 +369,8 @@ components:
         use: {$ref: '#/components/schemas/Use'}
         clusters: {type: object}
         sites: {type: array, items: {type: object}}
+        worstFinding: {type: object, description: The first of the findings in the status of the ProtectionZone.}
+        reportedAt: {type: string, format: date-time, description: When a control plane last confirmed the status. It is stale after 60 seconds.}
         conditions: {type: array, items: {type: object}}
     DeploymentList:
       type: object

@@ -17,6 +17,7 @@ import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.events.operation.FindingChanged;
 import io.siterecovery.events.operation.OperationStep;
 import io.siterecovery.events.operation.RecoveryRunDecided;
 import io.siterecovery.events.operation.RecoveryRunEnded;
@@ -49,7 +50,8 @@ public enum EventType {
     DRBD_ACTION("drbd-action.requested", DrbdActionRequest.class),
     RECOVERY_RUN_STEP("recovery-run.step-taken", RecoveryRunStep.class),
     RECOVERY_RUN_DECIDED("recovery-run.decided", RecoveryRunDecided.class),
-    RECOVERY_RUN_ENDED("recovery-run.ended", RecoveryRunEnded.class);
+    RECOVERY_RUN_ENDED("recovery-run.ended", RecoveryRunEnded.class),
+    FINDING_CHANGED("finding.changed", FindingChanged.class);
 
     private final String type;
     private final Class<? extends Record> data;

@@ -46,7 +46,7 @@ public enum TenantTopic {
                     new Carried(EventType.ROUTED_BEATS, CLUSTER))),
     OPERATIONS(
             "operations",
-            "Operation steps, site status changes, test failover reports and recovery runs.",
+            "Operation steps, site status changes, findings, test failover reports and recovery runs.",
             new Keeping.For(Duration.ofDays(30)),
             List.of(
                     new Carried(EventType.OPERATION_STEP, GROUP),
@@ -54,7 +54,8 @@ public enum TenantTopic {
                     new Carried(EventType.TEST_FAILOVER_ENDED, GROUP),
                     new Carried(EventType.RECOVERY_RUN_STEP, KeyShape.RUN),
                     new Carried(EventType.RECOVERY_RUN_DECIDED, KeyShape.RUN),
-                    new Carried(EventType.RECOVERY_RUN_ENDED, KeyShape.RUN))),
+                    new Carried(EventType.RECOVERY_RUN_ENDED, KeyShape.RUN),
+                    new Carried(EventType.FINDING_CHANGED, KeyShape.FINDING))),
     POISON(
             "poison",
             "Dead-letter topic for records that failed schema validation, stored unmodified. The"
@@ -72,7 +73,8 @@ public enum TenantTopic {
         CLUSTER("<cluster>", "^[^/]+$"),
         REPLICA("<cluster>/<node>/<resource>", "^[^/]+/[^/]+/[^/]+$"),
         GROUP("<group's namespace>/<group>", "^[^/]+/[^/]+$"),
-        RUN("<deployment's namespace>/<run>", "^[^/]+/[^/]+$");
+        RUN("<deployment's namespace>/<run>", "^[^/]+/[^/]+$"),
+        FINDING("<reason>[/<site, group, plan or run>]", "^[^/]+(/[^/]+){0,2}$");
 
         private final String text;
         private final String pattern;

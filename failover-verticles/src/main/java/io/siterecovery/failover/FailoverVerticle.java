@@ -3,6 +3,7 @@ package io.siterecovery.failover;
 import io.siterecovery.events.Topics;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.metrics.InstanceMetrics;
+import io.siterecovery.failover.metrics.StatusMetrics;
 import io.siterecovery.failover.metrics.TenantMetrics;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.platform.Meters;
@@ -48,6 +49,7 @@ final class FailoverVerticle extends VerticleBase {
                         new VertxTenantExecutor(vertx, context),
                         new Decisions.Core(),
                         RandomGenerator.getDefault());
+        starting.onStatus(new StatusMetrics(is, meters)::update);
         TenantMetrics counts = new TenantMetrics(is, tenant.clock(), meters, instanceMetrics);
         Subscription facts =
                 tenant.reader()

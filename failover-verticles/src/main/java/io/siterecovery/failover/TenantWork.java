@@ -17,7 +17,7 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.definitions.Definitions;
@@ -54,6 +54,7 @@ import io.siterecovery.failover.zones.FenceRepair;
 import io.siterecovery.failover.zones.OutageReads;
 import io.siterecovery.failover.zones.SilenceCheck;
 import io.siterecovery.failover.zones.Zones;
+import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Tenant;
@@ -66,6 +67,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +100,7 @@ public final class TenantWork {
     private final FencePolicies policies;
     private final Definitions definitions;
     private final Failovers failovers;
+    private final Zones zones;
     private final NamespaceWatches watches;
 
     /** Changes are dispatched in this order. */
@@ -150,13 +153,14 @@ public final class TenantWork {
         ProtectionGroups groups = new ProtectionGroups(services, guards::covering);
         definitions = new Definitions(services, groups::compared, guards::covering);
         failovers = new Failovers(services);
+        zones = new Zones(services);
         watches = new NamespaceWatches(ports, view, executor);
         // Failovers come first because users are waiting for them.
         capabilities =
                 List.of(
                         failovers,
                         new SilenceCheck(runtime, view.lag(), ports.writer()),
-                        new Zones(services),
+                        zones,
                         new OutageReads(services),
                         new FenceRepair(services),
                         guards,
@@ -228,6 +232,10 @@ public final class TenantWork {
                 : Optional.empty();
     }
 
+    void onStatus(Consumer<ProtectionZoneStatus> listener) {
+        zones.onStatus(listener);
+    }
+
     /** Reads all ownerships. No loop may act on a group until this completes. */
     private Optional<Instant> readOwnerships() {
         runtime.start(await(ownerships.readAll()));
@@ -260,7 +268,7 @@ public final class TenantWork {
         executor.after(ONE_SECOND, work);
     }
 
-    private Findings findings(GroupId group) {
+    private SyncResult findings(GroupId group) {
         return definitions.findings(group);
     }
 

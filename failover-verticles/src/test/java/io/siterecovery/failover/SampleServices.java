@@ -8,7 +8,7 @@ import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
@@ -64,7 +64,7 @@ public final class SampleServices {
                 runtime,
                 decisions,
                 view,
-                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> Findings.NONE),
+                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> SyncResult.NONE),
                 new OwnershipStore(cluster, tenant.namespace(), view),
                 new FencePolicies(tenant),
                 new FenceWrites(ports, view),

@@ -1,29 +1,20 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.Finding;
+import io.siterecovery.pgctl.failover.OperatorCommands;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A finding of {@code pgctl status}, and the command that resolves it.
- *
- * @param reason a machine-readable identifier that {@code pgctl explain} can look up
- * @param next empty if no command would help. A command that would be refused is never suggested
- */
-record Advice(Severity severity, String reason, String message, Optional<NextStep> next) {
-
-    /** Maximum number of names in a list, and of findings per reason. The rest are only counted. */
-    static final int MAX_NAMED = 5;
-
-    enum Severity {
-        /** VMs are down or could not be recovered. {@code status --exit-code} fails. */
-        ERROR,
-        WARNING,
-        INFO,
-        OK
-    }
+/** A finding as {@code pgctl status} prints it, with its action as a command. */
+record Advice(Finding finding, Optional<String> deployment, Optional<NextStep> next) {
 
     /**
      * @param command a complete command line without placeholders, starting with {@code pgctl}. It
@@ -32,93 +23,113 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
      */
     record NextStep(String label, String command, boolean confirms) {
 
+        NextStep(String label, String command) {
+            this(label, command, false);
+        }
+
         /** Nobody can ask a script, so it gets the flag that gives the confirmation. */
         String forScripts() {
             return confirms ? command + " --force" : command;
         }
     }
 
-    /** The findings of a user who cannot read plans and runs. */
-    static List<Advice> of(Overview overview) {
-        return of(overview, new SiteCatalog(overview));
-    }
-
-    /** All findings, the most urgent kind first. */
-    static List<Advice> of(Overview overview, SiteCatalog catalog) {
-        List<Advisor> advisors =
-                List.of(
-                        new SiteAdvice(catalog),
-                        new OutageAdvice(),
-                        new OpenRunAdvice(catalog),
-                        new RunningFailoverAdvice(),
-                        new GroupAdvice(),
-                        new ReplacementAdvice(),
-                        new FailbackAdvice(catalog),
-                        new ProtectionAdvice());
-        List<Advice> all = new ArrayList<>();
-        advisors.forEach(advisor -> all.addAll(advisor.advise(overview)));
-        if (overview.groups().isEmpty() && overview.allReachable()) {
-            all.add(info("NoGroups", "There are no protection groups yet."));
-        } else if (all.isEmpty()) {
-            all.add(
-                    new Advice(
-                            Severity.OK,
-                            "Ready",
-                            "All groups are ready for failover.",
-                            Optional.empty()));
+    /**
+     * What pgctl has observed itself, and what the control plane reports; the most severe first.
+     *
+     * @param namespace leaves out the findings about other namespaces
+     */
+    static List<Advice> of(Overview overview, @Nullable String namespace) {
+        List<Advice> own = new ConnectionFindings(overview).all();
+        List<Advice> reported = new ArrayList<>();
+        for (Zone zone : overview.zones()) {
+            zone.findings().stream()
+                    .filter(
+                            finding ->
+                                    namespace == null
+                                            || (zone.covers(namespace)
+                                                    && concerns(finding, namespace)))
+                    .forEach(finding -> reported.add(of(finding, overview, Optional.of(zone))));
         }
-        all.addAll(SiteAdvice.warnings(overview));
-        return all;
+        // Without access to the deployment, the findings of its groups are all there is.
+        overview.groups().stream()
+                .filter(group -> overview.canFailOver() && overview.zone(group).isEmpty())
+                .flatMap(group -> group.findings().stream())
+                .forEach(finding -> reported.add(of(finding, overview, Optional.empty())));
+        Set<String> keys = own.stream().map(one -> one.finding().key()).collect(Collectors.toSet());
+        return withEachCommandOnce(
+                Stream.concat(
+                                own.stream(),
+                                reported.stream()
+                                        .filter(one -> !keys.contains(one.finding().key())))
+                        .sorted(
+                                Comparator.comparing(
+                                        one ->
+                                                Finding.SEVERITIES.indexOf(
+                                                        one.finding().severity())))
+                        .toList());
     }
 
-    static Advice error(String reason, String message) {
-        return new Advice(Severity.ERROR, reason, message, Optional.empty());
+    static Advice of(Finding finding, Overview overview, Optional<Zone> zone) {
+        return new Advice(
+                finding,
+                zone.map(Zone::deployment),
+                new ActionCommands(overview, zone).of(finding));
     }
 
-    static Advice warning(String reason, String message) {
-        return new Advice(Severity.WARNING, reason, message, Optional.empty());
+    private static boolean concerns(Finding finding, String namespace) {
+        if (finding.about() != null) {
+            return isIn(finding.about(), namespace);
+        }
+        return finding.count() == 0
+                || finding.count() > finding.subjects().size()
+                || finding.subjects().stream().anyMatch(subject -> isIn(subject, namespace));
     }
 
-    static Advice info(String reason, String message) {
-        return new Advice(Severity.INFO, reason, message, Optional.empty());
+    private static boolean isIn(Finding.Subject subject, String namespace) {
+        return subject.namespace() == null || subject.namespace().equals(namespace);
+    }
+
+    /**
+     * Deployments that share a site are recovered by one command, which asks if any of them needs
+     * it.
+     */
+    private static List<Advice> withEachCommandOnce(List<Advice> all) {
+        Map<String, NextStep> steps =
+                all.stream()
+                        .flatMap(one -> one.next().stream())
+                        .collect(
+                                Collectors.toMap(
+                                        NextStep::command,
+                                        step -> step,
+                                        (one, other) -> other.confirms() ? other : one,
+                                        HashMap::new));
+        List<Advice> once = new ArrayList<>();
+        for (Advice one : all) {
+            once.add(
+                    new Advice(
+                            one.finding(),
+                            one.deployment(),
+                            one.next().map(step -> steps.remove(step.command()))));
+        }
+        return once;
     }
 
     Advice then(String label, String command) {
-        return then(new NextStep(label, command, false));
+        return new Advice(finding, deployment, Optional.of(new NextStep(label, command)));
     }
 
-    Advice then(NextStep step) {
-        return new Advice(severity, reason, message, Optional.of(step));
-    }
-
-    /** Points to the runbook, for a finding that no single command resolves. */
-    Advice explained() {
-        return then("What to do", "pgctl explain " + reason);
-    }
-
-    /** Limits the findings per reason, so that hundreds of groups cannot hide other findings. */
-    static List<Advice> bounded(List<Advice> ofGroups) {
-        List<Advice> kept = new ArrayList<>();
-        for (String reason : ofGroups.stream().map(Advice::reason).distinct().toList()) {
-            List<Advice> same =
-                    ofGroups.stream().filter(one -> one.reason().equals(reason)).toList();
-            same.stream().limit(MAX_NAMED).forEach(kept::add);
-            if (same.size() > MAX_NAMED) {
-                String more = StatusCommand.count(same.size() - MAX_NAMED, "more group");
-                kept.add(
-                        new Advice(
-                                same.getLast().severity(),
-                                reason,
-                                more + ": " + reason,
-                                Optional.empty()));
-            }
-        }
-        return kept;
-    }
-
-    /** For example "a, b, c, d, e and 2 more". */
-    static <T> String names(List<T> all, Function<T, String> name) {
-        return all.stream().limit(MAX_NAMED).map(name).collect(Collectors.joining(", "))
-                + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
+    /** The message, the details and any manual commands, one on each line. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>(List.of(finding.message()));
+        lines.addAll(finding.details());
+        Optional.ofNullable(finding.action())
+                .map(Finding.Action::commands)
+                .map(OperatorCommands::new)
+                .ifPresent(
+                        commands -> {
+                            lines.add(commands.heading());
+                            lines.addAll(commands.lines());
+                        });
+        return lines;
     }
 }

@@ -183,7 +183,7 @@ final class ClusterSurvey {
             List<Zone> zones =
                     site.role() == Site.Role.QUORUM || site.role() == Site.Role.GIVEN
                             ? list(site, ResourceKind.PROTECTION_ZONE, clusters, null).stream()
-                                    .map(Zone::new)
+                                    .map(zone -> new Zone(zone, site.api().now()))
                                     .toList()
                             : List.of();
             // A run creates its Failovers in dr-<d>, whatever the namespace of their groups.

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.ManualCommand;
 import io.siterecovery.pgctl.failover.OperatorCommands;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
@@ -20,8 +21,8 @@ final class CommandPrompt implements AutoCloseable {
     private static final int SECONDS_TO_COLLECT = 2;
 
     private final Terminal terminal;
-    private final Set<String> known = new HashSet<>();
-    private final List<String> fresh = new ArrayList<>();
+    private final Set<ManualCommand> known = new HashSet<>();
+    private final List<ManualCommand> fresh = new ArrayList<>();
     private final ScheduledExecutorService clock =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().daemon().unstarted(task));
@@ -34,22 +35,15 @@ final class CommandPrompt implements AutoCloseable {
     }
 
     synchronized void accept(FailoverStatus status) {
-        String message = status.message();
-        // Compare only the commands, because the rest of a message keeps changing.
-        if (status.state() == null
-                && message != null
-                && known.addAll(OperatorCommands.in(List.of(message)).lines())) {
-            fresh.add(message);
+        List<ManualCommand> commands = OperatorCommands.of(status).commands();
+        if (known.addAll(commands)) {
+            fresh.addAll(commands);
         }
     }
 
     private synchronized void print() {
-        OperatorCommands commands = OperatorCommands.in(fresh);
+        new OperatorCommands(fresh).print(terminal);
         fresh.clear();
-        if (!commands.isEmpty()) {
-            terminal.warning(OperatorCommands.HEADING);
-            commands.lines().forEach(line -> terminal.println("  " + line));
-        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.ZoneConditions;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Optional;
@@ -48,13 +49,36 @@ final class ControlPlaneCheck {
                 zones.stream().filter(zone -> zone.covers(group.namespace())).toList();
         return covering.stream()
                 .filter(zone -> covering.size() == 1 || zone.names(site))
-                .flatMap(
-                        zone ->
-                                OutageAdvice.credential(zone, role(zone, site))
-                                        .or(() -> OutageAdvice.kafka(zone))
-                                        .stream())
-                .map(advice -> failure(advice.message(), advice.next().orElseThrow().command()))
+                .flatMap(zone -> cause(zone, role(zone, site)).stream())
                 .findFirst();
+    }
+
+    private static Optional<Failure> cause(Zone zone, Site.Role role) {
+        return zone.failing(
+                        role == Site.Role.PRIMARY
+                                ? ZoneConditions.PRIMARY_CREDENTIAL
+                                : ZoneConditions.DR_CREDENTIAL)
+                .map(
+                        rejected ->
+                                failure(
+                                        "deployment %s: %s"
+                                                .formatted(
+                                                        zone.deployment(),
+                                                        rejected.message()
+                                                                .lines()
+                                                                .findFirst()
+                                                                .orElse("")),
+                                        ActionCommands.replaceCredential(
+                                                zone.deployment(), role.value())))
+                .or(
+                        () ->
+                                zone.failing(ZoneConditions.KAFKA)
+                                        .map(
+                                                kafka ->
+                                                        failure(
+                                                                ZoneConditions.kafkaFinding(kafka)
+                                                                        .message(),
+                                                                "pgctl explain kafka")));
     }
 
     private static Site.Role role(Zone zone, Site site) {

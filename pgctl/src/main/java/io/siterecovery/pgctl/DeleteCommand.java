@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
@@ -71,7 +72,7 @@ final class DeleteCommand implements Callable<Integer> {
                         .formatted(
                                 group.name(),
                                 StatusCommand.count(vms.size(), "VM"),
-                                Advice.names(vms, vm -> vm)));
+                                UserText.names(vms, vm -> vm)));
         RemoveCommand.explain(terminal, group.current().group(), vms);
         warnOfPlans(group.name());
         if (!options.confirmed()) {

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
@@ -117,7 +118,7 @@ final class DeploymentChoice {
         return new Failure(
                 Failure.Kind.CONFLICT,
                 "%s is ambiguous: it exists in deployments %s. Select one with --deployment NAME"
-                        .formatted(what, Advice.names(deployments, one -> one)));
+                        .formatted(what, UserText.names(deployments, one -> one)));
     }
 
     private DeploymentChoice() {}

@@ -35,6 +35,7 @@ final class DescribeCommand implements Callable<Integer> {
                     "virtualMachines",
                     "operation",
                     "pastDataAtRisk",
+                    "findings",
                     "observedGeneration");
 
     private record Located(Site site, JsonNode object) {}

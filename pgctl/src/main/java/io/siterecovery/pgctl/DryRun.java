@@ -81,6 +81,6 @@ final class DryRun {
     private static String estimate(FailoverStatus dryRun) {
         return dryRun.estimate() == null
                 ? "unknown (no previous failover)"
-                : dryRun.estimate().described().replaceFirst("^(\\d+) s\\b", "$1 seconds");
+                : dryRun.estimate().described(seconds -> seconds + " seconds");
     }
 }

@@ -2,25 +2,17 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.failover.VmPlan;
-import io.siterecovery.pgctl.output.KubectlCommands;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /** Prints the result of a failover: where the group runs, the data loss, and the next step. */
 final class FailoverSummary {
-
-    private static final String UNSAFE = "UnsafeToRemoveTaints";
-
-    /** The control plane's prefix for the message of a dry run, in this and earlier releases. */
-    private static final Pattern DRY_RUN_PREFIX =
-            Pattern.compile(
-                    "(?i)^dry run[^:\n]{0,40}: (?:(?:it |the failover )?would be (?:refused|rejected): )?");
 
     private final Terminal terminal;
     private final GroupName group;
@@ -85,7 +77,7 @@ final class FailoverSummary {
         if (!off.isEmpty()) {
             terminal.println(
                     "Still powered off, as before the failover: "
-                            + Advice.names(off, name -> name));
+                            + UserText.names(off, name -> name));
         }
         terminal.println(
                 (left.isEmpty() && off.isEmpty()
@@ -135,15 +127,15 @@ final class FailoverSummary {
     }
 
     private static String reason(FailoverStatus.MemberProgress vm) {
-        return KubectlCommands.toPgctl(Objects.requireNonNullElse(vm.reason(), ""));
+        return Objects.requireNonNullElse(vm.reason(), "");
     }
 
     /** Prints why the failover was refused. */
     int refused(FailoverStatus status) {
         String reason = Outcome.reason(status);
         String message = plain(status);
-        if (reason.equals(UNSAFE)) {
-            unsafe(message);
+        if (status.taintConflict() != null) {
+            unsafe(status.taintConflict(), message);
         } else {
             terminal.failure(message);
         }
@@ -152,28 +144,23 @@ final class FailoverSummary {
         return Outcome.REFUSED.code();
     }
 
-    /** The status message without its dry run prefix. */
+    /** Why it failed, without the remark that it was a dry run. */
     static String plain(FailoverStatus status) {
-        return KubectlCommands.toPgctl(
-                DRY_RUN_PREFIX
-                        .matcher(Objects.requireNonNullElse(status.message(), "refused"))
-                        .replaceFirst(""));
+        return status.failure() != null
+                ? status.failure()
+                : Objects.requireNonNullElse(status.message(), "refused");
     }
 
     /** Prints the refusal exactly as the product documentation shows it. */
-    private void unsafe(String message) {
-        String cluster = message.replaceFirst("(?s).*UNSAFE to remove taints on (\\S+).*", "$1");
+    private void unsafe(FailoverStatus.TaintConflict conflict, String message) {
         terminal.warning(
-                "SAFETY CHECK: Other Protection Groups have running VMs on " + cluster + ":");
-        message.lines()
-                .filter(line -> line.startsWith("Conflicting PGs: "))
-                .flatMap(line -> List.of(line.substring(17).split(", | and ", -1)).stream())
-                .forEach(one -> terminal.println("    - " + one));
-        message.lines()
-                .filter(line -> !line.startsWith("Conflicting PGs: "))
-                .forEach(terminal::println);
+                "SAFETY CHECK: Other Protection Groups have running VMs on "
+                        + conflict.cluster()
+                        + ":");
+        conflict.groups().forEach(one -> terminal.println("    - " + one));
+        message.lines().forEach(terminal::println);
         terminal.println("This could cause scheduling issues for those VMs");
-        if (message.contains("force: true")) {
+        if (conflict.canForce()) {
             terminal.println("To override this safety check, use --force flag (NOT RECOMMENDED)");
         }
     }

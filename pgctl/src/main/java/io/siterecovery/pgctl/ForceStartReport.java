@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
@@ -62,7 +63,7 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
                                                 stage.plan(),
                                                 stage.position(),
                                                 stage.stage(),
-                                                Advice.names(groups, id -> id))));
+                                                UserText.names(groups, id -> id))));
         if (!stages.isEmpty()) {
             terminal.warning(
                     "The stages start in order. Their hooks, checks and approvals are skipped, because they need the control plane.");

@@ -75,7 +75,7 @@ final class FrozenGroups {
         for (JsonNode member : status.path("virtualMachines")) {
             ((ObjectNode) member)
                     .put("state", state(at, member.path("name").asText()))
-                    .remove("reason");
+                    .remove(List.of("reason", "availability"));
         }
         ArrayNode conditions = status.putArray("conditions");
         for (String type : List.of(Group.OWNED, Group.READY)) {

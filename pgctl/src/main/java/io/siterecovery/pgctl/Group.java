@@ -1,13 +1,16 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceJson;
-import io.siterecovery.pgctl.output.KubectlCommands;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,13 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 record Group(String cluster, JsonNode resource) {
 
-    static final String READY = "ReadyForFailover";
-    static final String SYNCED = "Synced";
-    static final String INVALID = "ValidationFailed";
-    static final String OWNED = "Owned";
-    static final String EMERGENCY = "ReadyForEmergency";
-    static final String STANDBY_LOSS = "ToleratesStandbyLoss";
-    static final String SPLIT_BRAIN = "SplitBrainSuspected";
+    static final String READY = ConditionType.READY_FOR_FAILOVER.type();
+    static final String SYNCED = ConditionType.SYNCED.type();
+    static final String INVALID = ConditionType.VALIDATION_FAILED.type();
+    static final String OWNED = ConditionType.OWNED.type();
+    static final String EMERGENCY = ConditionType.READY_FOR_EMERGENCY.type();
+
+    static final String STANDBY_LOSS = ConditionType.TOLERATES_STANDBY_LOSS.type();
+    static final String SPLIT_BRAIN = ConditionType.SPLIT_BRAIN_SUSPECTED.type();
 
     /** DRBD disk states from which a failover can start a VM. */
     private static final Set<String> USABLE_DISKS = Set.of("UpToDate", "Consistent");
@@ -176,6 +180,29 @@ record Group(String cluster, JsonNode resource) {
         return members().stream().filter(vm -> vm.state().equals("Running")).count();
     }
 
+    /** The VMs that run and can write; empty if that is not known of all. */
+    Optional<Long> available() {
+        List<String> states = status("virtualMachines").findValuesAsText("availability");
+        if (states.isEmpty()) {
+            return Optional.of(running()).filter(_ -> isActiveHere());
+        }
+        return states.contains(Availability.UNKNOWN.toString())
+                ? Optional.empty()
+                : Optional.of(
+                        (long) Collections.frequency(states, Availability.RUNNING.toString()));
+    }
+
+    List<Finding> findings() {
+        return findingsOf(resource);
+    }
+
+    static List<Finding> findingsOf(JsonNode object) {
+        return object.at("/status/findings")
+                .valueStream()
+                .map(one -> ResourceJson.read("status.findings", one, Finding.class))
+                .toList();
+    }
+
     /** The value of a status field, or a dash. */
     String statusValue(String field) {
         return status(field).asText("-");
@@ -224,7 +251,6 @@ record Group(String cluster, JsonNode resource) {
     String message(String type) {
         return condition(type)
                 .map(Condition::message)
-                .map(KubectlCommands::toPgctl)
                 .flatMap(message -> message.lines().findFirst())
                 .orElse("no status yet");
     }

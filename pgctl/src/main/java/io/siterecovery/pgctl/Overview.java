@@ -113,7 +113,7 @@ final class Overview {
     }
 
     /** The name that a deployment uses for one of pgctl's clusters. */
-    private Optional<String> nameIn(Zone zone, Site site) {
+    Optional<String> nameIn(Zone zone, Site site) {
         if (zone.names(site)) {
             return Optional.of(site.name());
         }
@@ -209,6 +209,11 @@ final class Overview {
     /** False while the quorum cluster is lost, in which case no failover is suggested. */
     boolean canFailOver() {
         return replies.stream().noneMatch(reply -> !reply.site().hasWorkloads() && isLost(reply));
+    }
+
+    /** Whether nothing keeps the stored status of a group up to date. */
+    boolean isStale(Group group) {
+        return !canFailOver() || zone(group).flatMap(Zone::staleSince).isPresent();
     }
 
     /** The VMs of a group that are down until they are recovered from a lost site. */

@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.Release;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.JsonPath;
 import io.siterecovery.pgctl.output.OutputFormat;
@@ -37,7 +38,7 @@ public final class Pgctl implements Callable<Integer> {
     /** The command was refused or failed, and nothing was changed. */
     static final int FAILED = 1;
 
-    static final String VERSION = "pgctl 0.1";
+    static final String VERSION = "pgctl " + Release.VERSION;
 
     /** The commands in help page order. Each is created on demand to keep startup fast. */
     private static final Map<String, Supplier<Callable<Integer>>> COMMANDS = commands();

@@ -7,6 +7,7 @@ import io.siterecovery.model.ReportDocument;
 import io.siterecovery.model.ReportPage;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.RunReport;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
@@ -219,7 +220,7 @@ final class PlanCommand implements Callable<Integer> {
                         "the VMs have not been released yet, and the control plane keeps trying. To check the sites, run: pgctl status");
             }
         }
-        terminal.success("Released " + Advice.names(suspended, vm -> vm));
+        terminal.success("Released " + UserText.names(suspended, vm -> vm));
         return 0;
     }
 

@@ -7,11 +7,11 @@ import io.siterecovery.model.RecoveryDecisionStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
-import io.siterecovery.pgctl.plan.RunAdvice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -95,8 +95,7 @@ final class PlanDecision {
         if (!status.path("state").asText().equals(RecoveryDecisionStatus.ACCEPTED)) {
             throw new Failure(
                     Failure.Kind.REFUSED,
-                    "the run ignored the decision: "
-                            + RunAdvice.forPgctl(status.path("message").asText()));
+                    "the run ignored the decision: " + status.path("message").asText());
         }
         terminal.success("%s accepted for step %s".formatted(action, waiting.name()));
         terminal.println("  Watch the run:  " + run.command(options.clusters, "watch", ""));
@@ -116,6 +115,6 @@ final class PlanDecision {
                         ? "run %s is not waiting for a decision. To watch it, run: %s"
                                 .formatted(name, run.command(options.clusters, "watch", ""))
                         : "run %s is waiting for %s. Select one with --step"
-                                .formatted(name, Advice.names(waiting, Step::name)));
+                                .formatted(name, UserText.names(waiting, Step::name)));
     }
 }

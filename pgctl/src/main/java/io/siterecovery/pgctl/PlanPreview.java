@@ -1,6 +1,6 @@
 package io.siterecovery.pgctl;
 
-import static io.siterecovery.pgctl.Advice.names;
+import static io.siterecovery.model.UserText.names;
 import static io.siterecovery.pgctl.StatusCommand.count;
 
 import io.siterecovery.model.BootOrder;
@@ -17,7 +17,6 @@ import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
-import io.siterecovery.pgctl.plan.RunAdvice;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,9 +193,8 @@ record PlanPreview(SitePlan site, SiteCatalog catalog, FailoverOptions options) 
 
     void printOpenRuns(Terminal terminal) {
         for (StoredRun run : catalog.openRuns()) {
-            String state =
-                    RunAdvice.forPgctl(
-                            Objects.requireNonNullElse(run.status().message(), "not started yet"));
+            String state = run.status().described();
+
             if (!options.ignorePlans && catalog.continues(run, site.route())) {
                 terminal.warning(
                         "Run %s is open, and continues%s: %s"

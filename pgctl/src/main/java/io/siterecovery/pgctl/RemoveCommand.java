@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.model.VmSelector;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -50,7 +51,7 @@ final class RemoveCommand implements Callable<Integer> {
                                 .formatted(
                                         vm,
                                         group.name(),
-                                        Advice.names(defined.names(), one -> one)));
+                                        UserText.names(defined.names(), one -> one)));
             }
         }
         refuseSelected(group.current(), vms);

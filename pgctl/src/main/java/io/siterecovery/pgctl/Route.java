@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
@@ -126,7 +127,7 @@ sealed interface Route {
                 throw new Failure(
                         Failure.Kind.NOT_FOUND,
                         "unknown workload cluster \"%s\", or it has no groups. Known clusters: %s"
-                                .formatted(site, Advice.names(known, name -> name)));
+                                .formatted(site, UserText.names(known, name -> name)));
             }
             return this;
         }

@@ -113,7 +113,7 @@ final class RunMonitor {
                 RunAdvice.answers(
                         run.status(), (verb, options) -> run.command(clusters, verb, options));
         if (!advice.isEmpty() && !advice.equals(advised)) {
-            clusters.terminal().warning(RunAdvice.forPgctl(String.valueOf(run.status().message())));
+            clusters.terminal().warning(run.status().described());
             advice.forEach(command -> clusters.terminal().println("  " + command));
         }
         advised = advice;
@@ -123,8 +123,7 @@ final class RunMonitor {
         Terminal terminal = clusters.terminal();
         RecoveryRunStatus status = run.status();
         Objects.requireNonNullElse(status.warnings(), List.<String>of()).forEach(terminal::warning);
-        String headline =
-                status.result() + ": " + RunAdvice.forPgctl(String.valueOf(status.message()));
+        String headline = status.result() + ": " + status.described();
         if (outcome == Outcome.SUCCEEDED) {
             terminal.success(headline);
         } else {

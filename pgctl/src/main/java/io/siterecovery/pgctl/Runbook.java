@@ -1,7 +1,6 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.output.KubectlCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -100,12 +99,11 @@ record Runbook(List<Section> sections) {
     }
 
     private static String plain(String markdown) {
-        return KubectlCommands.toPgctl(
-                LINK.matcher(markdown)
-                        .replaceAll("$1")
-                        .replace("`", "")
-                        .replace("**", "")
-                        .replace("\\|", "|"));
+        return LINK.matcher(markdown)
+                .replaceAll("$1")
+                .replace("`", "")
+                .replace("**", "")
+                .replace("\\|", "|");
     }
 
     /** The rows that explain a term. */

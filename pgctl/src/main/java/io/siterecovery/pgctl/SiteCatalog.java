@@ -163,7 +163,7 @@ final class SiteCatalog {
                                         .anyMatch(
                                                 step ->
                                                         step.name().equals(group.id())
-                                                                && isOpen(step)))
+                                                                && step.isOpen()))
                 .findFirst();
     }
 
@@ -186,16 +186,6 @@ final class SiteCatalog {
                 && status.targetCluster() != null
                 && route.leaves(overview, group, status.sourceCluster())
                 && route.reaches(overview, group, status.targetCluster());
-    }
-
-    /** A step whose dry run has passed starts again. */
-    private static boolean isOpen(Step step) {
-        return step.awaitsDecision()
-                || switch (step.state()) {
-                    case PENDING, RUNNING, HELD, WAITING -> true;
-                    case SUCCEEDED -> step.attempt() == 0 && step.child() != null;
-                    case ROLLING_BACK, FAILED, UNKNOWN, ROLLED_BACK, SKIPPED -> false;
-                };
     }
 
     /** Why plans are not followed for some of these groups. */

@@ -2,9 +2,9 @@ package io.siterecovery.pgctl;
 
 import static io.siterecovery.pgctl.StatusCommand.count;
 
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
-import io.siterecovery.pgctl.output.KubectlCommands;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                                     done(),
                                     confirmation(),
                                     off(Kind.NEEDS_CONFIRMATION),
-                                    Advice.names(names(Kind.NEEDS_CONFIRMATION), name -> name)));
+                                    UserText.names(names(Kind.NEEDS_CONFIRMATION), name -> name)));
             if (!isSourceLost()) {
                 causes(terminal, Kind.NEEDS_CONFIRMATION);
             }
@@ -116,8 +116,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
         for (GroupPlan plan : groups) {
             Map<String, List<String>> byCause = new LinkedHashMap<>();
             for (VmPlan vm : plan.vms(kind)) {
-                String why =
-                        vm.why().isEmpty() ? plan.refusal() : KubectlCommands.toPgctl(vm.why());
+                String why = vm.why().isEmpty() ? plan.refusal() : vm.why();
                 byCause.computeIfAbsent(why, _ -> new ArrayList<>()).add(vm.name());
             }
             byCause.forEach(
@@ -126,7 +125,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                                     "%s (%s): %s"
                                             .formatted(
                                                     plan.group().id(),
-                                                    Advice.names(vms, name -> name),
+                                                    UserText.names(vms, name -> name),
                                                     kind == Kind.WAITING
                                                             ? why.lines().findFirst().orElse("")
                                                             : why)));
@@ -209,7 +208,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
         List<String> names =
                 groups.stream().flatMap(plan -> plan.target().stream()).distinct().toList();
         if (!names.isEmpty()) {
-            return Advice.names(names, name -> name);
+            return UserText.names(names, name -> name);
         }
         return route instanceof Route.Failback ? "the primary site" : "the other site";
     }

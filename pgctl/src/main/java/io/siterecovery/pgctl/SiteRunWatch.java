@@ -152,7 +152,7 @@ final class SiteRunWatch {
             if (child.isPresent()) {
                 showPlan(child.get());
             } else if (step.seconds() != null) {
-                terminal.warning(step.name() + ": " + RunAdvice.forPgctl(message));
+                terminal.warning(step.name() + ": " + message);
             }
         }
         if (Boolean.TRUE.equals(site.status().needsConfirmation())) {
@@ -184,7 +184,7 @@ final class SiteRunWatch {
         } else if (plan.hasEnded()
                 && (status.result() != RecoveryRunStatus.Result.REFUSED || plan.equals(run))
                 && isNew(plan.name())) {
-            String text = title + ": " + RunAdvice.forPgctl(String.valueOf(status.message()));
+            String text = title + ": " + status.described();
             if (status.phase() == Phase.FAILED) {
                 terminal.failure(text);
             } else {
@@ -199,7 +199,7 @@ final class SiteRunWatch {
                 RunAdvice.answers(
                         waiting.status(),
                         (verb, options) -> waiting.command(clusters, verb, options));
-        String message = RunAdvice.forPgctl(String.valueOf(waiting.status().message()));
+        String message = waiting.status().described();
         commands.stream().findFirst().ifPresent(first -> answers.put(waiting.name(), first));
         if (isNew(waiting.name(), String.valueOf(waiting.status().message()))) {
             terminal.warning(title + ": " + message);
@@ -232,7 +232,7 @@ final class SiteRunWatch {
         if (end.isPresent()) {
             return display.ended(plan, end.get());
         }
-        String text = step.name() + ": " + RunAdvice.forPgctl(String.valueOf(step.message()));
+        String text = step.name() + ": " + String.valueOf(step.message());
         if (step.state() == StepState.SUCCEEDED && (step.attempt() > 0 || step.child() == null)) {
             terminal.success(text);
             return GroupResult.arrived(plan);

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import static io.siterecovery.pgctl.StatusCommand.count;
 
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.GroupResult.State;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
@@ -107,7 +108,7 @@ record SiteSummary(SitePlan plan, List<GroupResult> results, List<String> answer
                             .formatted(
                                     label,
                                     count(names.size(), "VM"),
-                                    Advice.names(names, name -> name)));
+                                    UserText.names(names, name -> name)));
         }
     }
 

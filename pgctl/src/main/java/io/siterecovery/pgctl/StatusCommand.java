@@ -43,11 +43,7 @@ final class StatusCommand implements Callable<Integer> {
         Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
         StatusReport report =
                 new StatusReport(
-                        overview,
-                        Advice.of(
-                                overview,
-                                SiteCatalog.read(overview, new FailoverOptions(clusters))),
-                        clusters::scoped);
+                        overview, Advice.of(overview, clusters.namespace), clusters::scoped);
         if (form.raw()) {
             terminal.document(form.of(List.of(report.json()), true));
         } else {

@@ -4,14 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +28,92 @@ import org.jspecify.annotations.Nullable;
 record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<String> scoped) {
 
     private static final String NONE = "-";
+    private static final String OK = "OK";
+    private static final String UNKNOWN = "Unknown";
 
     boolean hasErrors() {
-        return findings.stream().anyMatch(one -> one.severity() == Advice.Severity.ERROR);
+        return findings.stream().anyMatch(one -> one.finding().severity().equals(Finding.CRITICAL));
+    }
+
+    /**
+     * What stands in for findings if there is nothing to report. Its severity exists only in pgctl.
+     */
+    private List<Advice> withVerdict() {
+        boolean good =
+                !hasErrors()
+                        && overview.groups().stream().allMatch(group -> verdict(group).equals(OK));
+        Stream<Finding> verdict =
+                overview.groups().isEmpty()
+                        ? Stream.of(
+                                        Finding.of(
+                                                Finding.INFO,
+                                                "NoGroups",
+                                                null,
+                                                "There are no protection groups yet."))
+                                .filter(_ -> overview.allReachable())
+                        : Stream.of(
+                                        Finding.of(
+                                                OK,
+                                                "Ready",
+                                                null,
+                                                "All groups are ready for failover."))
+                                .filter(_ -> good);
+        return Stream.concat(
+                        verdict.map(one -> new Advice(one, Optional.empty(), Optional.empty())),
+                        findings.stream())
+                .toList();
+    }
+
+    /** The reason of the group's worst finding. */
+    private String verdict(Group group) {
+        if (FrozenGroups.isFrozen(group)) {
+            return FrozenGroups.FROZEN;
+        }
+        if (isAtLostSite(group)) {
+            return "SiteDown";
+        }
+        if (overview.isStale(group) || !group.resource().path("status").has("findings")) {
+            return UNKNOWN;
+        }
+        return group.findings().stream()
+                .filter(one -> !one.severity().equals(Finding.INFO))
+                .map(Finding::reason)
+                .findFirst()
+                .orElse(group.isReady() ? OK : "InOperation");
+    }
+
+    private boolean isAtLostSite(Group group) {
+        return overview.activeSite(group).filter(overview::isLost).isPresent();
+    }
+
+    /** That of a frozen group comes from its VMs. */
+    private Optional<Long> available(Group group) {
+        return group.available()
+                .filter(
+                        _ ->
+                                FrozenGroups.isFrozen(group)
+                                        || !(overview.isStale(group) || isAtLostSite(group)));
+    }
+
+    private String current(Group group, String value) {
+        return overview.isStale(group) && !FrozenGroups.isFrozen(group) ? UNKNOWN : value;
+    }
+
+    private Optional<SiteStatus> siteStatus(ClusterReply reply) {
+        boolean stale = overview.zones().stream().allMatch(zone -> zone.staleSince().isPresent());
+        return overview.siteStatus(reply.site())
+                .map(
+                        site ->
+                                stale
+                                        ? new SiteStatus(
+                                                site.name(),
+                                                UNKNOWN,
+                                                overview.zones()
+                                                        .getFirst()
+                                                        .staleSince()
+                                                        .orElseThrow(),
+                                                null)
+                                        : site);
     }
 
     void print(Terminal terminal) {
@@ -34,15 +123,48 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
             groupTable().lines().forEach(terminal::println);
         }
         terminal.println("");
-        findings.forEach(advice -> print(terminal, advice));
+        withVerdict().forEach(advice -> print(terminal, advice));
+        overview.zones().stream()
+                .flatMap(
+                        zone ->
+                                zone
+                                        .staleSince()
+                                        .or(zone::reportedAt)
+                                        .map(at -> Duration.between(at, zone.readAt()))
+                                        .stream())
+                .max(Duration::compareTo)
+                .ifPresent(
+                        age -> {
+                            terminal.println("");
+                            terminal.println(
+                                    "Last confirmed %s ago."
+                                            .formatted(
+                                                    StatusCommand.ago(Instant.now().minus(age))));
+                        });
     }
 
     private void print(Terminal terminal, Advice advice) {
-        switch (advice.severity()) {
-            case OK -> terminal.success(advice.message());
-            case ERROR -> terminal.failure(advice.message());
-            case WARNING -> terminal.warning(advice.message());
-            case INFO -> terminal.sentence("▶ ", "  ", advice.message());
+        Finding finding = advice.finding();
+        List<String> lines = advice.lines();
+        String deployment =
+                advice.deployment()
+                        .filter(_ -> overview.zones().size() > 1)
+                        .map(name -> "[" + name + "] ")
+                        .orElse("");
+        String age =
+                finding.severity().equals(Finding.CRITICAL) && finding.since() != null
+                        ? " (for " + StatusCommand.ago(finding.since()) + ")"
+                        : "";
+        String text =
+                lines.stream()
+                        .skip(1)
+                        .map(line -> "\n" + line)
+                        .collect(Collectors.joining("", deployment + lines.getFirst() + age, ""));
+        switch (finding.severity()) {
+            case OK -> terminal.success(text);
+            case Finding.CRITICAL -> terminal.failure(text);
+            case Finding.WARNING -> terminal.warning(text);
+            default -> terminal.sentence("▶ ", "  ", text);
         }
         advice.next()
                 .map(next -> "  " + next.label() + ":  " + terminal.bold(command(next)))
@@ -56,12 +178,17 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
     private Table clusterTable() {
         Table table = new Table("CLUSTER", "ROLE", "API", "STATUS", "SINCE");
         for (ClusterReply reply : overview.replies()) {
-            Optional<SiteStatus> status = overview.siteStatus(reply.site());
+            Optional<SiteStatus> status = siteStatus(reply);
             table.row(
                     reply.site().name(),
                     reply.site().role().value(),
                     reply.access(),
-                    status.map(SiteStatus::verdict).orElse(NONE),
+                    status.map(
+                                    site ->
+                                            Boolean.TRUE.equals(site.checking())
+                                                    ? "Checking"
+                                                    : site.verdict())
+                            .orElse(NONE),
                     status.map(SiteStatus::since).map(StatusCommand::ago).orElse(NONE));
         }
         return table;
@@ -76,17 +203,19 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                         "VMS",
                         "DATA",
                         "FAILOVER",
-                        "EMERGENCY");
+                        "EMERGENCY",
+                        "STATUS");
         for (Group group : overview.groups()) {
             String activeSite = group.activeSite();
             table.row(
                     group.id(),
                     overview.deployment(group).orElse(NONE),
                     activeSite == null ? NONE : activeSite,
-                    (group.isActiveHere() ? group.running() : "?") + "/" + group.size(),
-                    group.statusValue("syncState"),
-                    group.readiness(),
-                    group.reason(Group.EMERGENCY));
+                    available(group).map(Object::toString).orElse("?") + "/" + group.size(),
+                    current(group, group.statusValue("syncState")),
+                    current(group, group.readiness()),
+                    current(group, group.reason(Group.EMERGENCY)),
+                    verdict(group));
         }
         return table;
     }
@@ -100,11 +229,17 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
         overview.groups().forEach(group -> group(groups.addObject(), group));
         overview.unprotectedVms().forEach(report.putArray("unprotectedVirtualMachines")::add);
         ArrayNode all = report.putArray("findings");
-        for (Advice advice : findings) {
+        for (Advice advice : withVerdict()) {
+            Finding finding = advice.finding();
             all.addObject()
-                    .put("severity", advice.severity().name().toLowerCase(Locale.ROOT))
-                    .put("reason", advice.reason())
-                    .put("message", advice.message())
+                    .<ObjectNode>setAll(ResourceJson.write(finding))
+                    .put(
+                            "severity",
+                            finding.severity().equals(Finding.CRITICAL)
+                                    ? "error"
+                                    : finding.severity().toLowerCase(Locale.ROOT))
+                    .put("deployment", advice.deployment().orElse(null))
+                    .put("message", String.join("\n", advice.lines()))
                     .put(
                             "command",
                             advice.next()
@@ -116,7 +251,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
     }
 
     private void cluster(ObjectNode json, ClusterReply reply) {
-        Optional<SiteStatus> status = overview.siteStatus(reply.site());
+        Optional<SiteStatus> status = siteStatus(reply);
         json.put("name", reply.site().name())
                 .put("role", reply.site().role().value())
                 .put("api", reply.access())
@@ -130,10 +265,11 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                 .put("deployment", overview.deployment(group).orElse(null))
                 .put("activeCluster", group.activeSite())
                 .put("virtualMachines", group.size())
-                .put("running", group.isActiveHere() ? Long.valueOf(group.running()) : null)
-                .put("syncState", known(group.statusValue("syncState")))
-                .put("readyForFailover", known(group.readiness()))
-                .put("readyForEmergency", known(group.reason(Group.EMERGENCY)))
+                .put("running", available(group).orElse(null))
+                .put("status", verdict(group))
+                .put("syncState", known(current(group, group.statusValue("syncState"))))
+                .put("readyForFailover", known(current(group, group.readiness())))
+                .put("readyForEmergency", known(current(group, group.reason(Group.EMERGENCY))))
                 .put("failbackPending", overview.isFailedOver(group));
         group.notRecovered().stream()
                 .map(Group.Vm::name)

@@ -37,7 +37,7 @@ record StoredPlan(String namespace, String name, RecoveryPlanStatus status) {
     /** Why the plan is invalid, if it is. */
     Optional<String> problem() {
         return Objects.requireNonNullElse(status.conditions(), List.<Condition>of()).stream()
-                .filter(one -> one.type().equals("Ready") && one.status().equals("False"))
+                .filter(one -> one.type().equals("Ready") && one.reason().equals("Invalid"))
                 .map(Condition::message)
                 .findFirst();
     }

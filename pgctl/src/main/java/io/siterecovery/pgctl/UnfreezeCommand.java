@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -158,7 +159,7 @@ final class UnfreezeCommand implements Callable<Integer> {
             table.row(
                     step.group().id(),
                     step.name(),
-                    left.isEmpty() ? "-" : Advice.names(left, vm -> vm));
+                    left.isEmpty() ? "-" : UserText.names(left, vm -> vm));
         }
         table.lines().forEach(terminal::println);
         terminal.println("The VMs of these groups will be stopped and fenced at the other site.");

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.Release;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
         description = "Print the versions of pgctl, the control plane and each cluster.")
 final class VersionCommand implements Callable<Integer> {
 
-    static final String CLIENT = Pgctl.VERSION.replaceFirst("^pgctl ", "");
+    static final String CLIENT = Release.VERSION;
 
     private static final String CONTROL_PLANES =
             "/apis/apps/v1/deployments?labelSelector=app.kubernetes.io/name%3Dcontrol-plane,app.kubernetes.io/part-of%3Dsite-recovery";

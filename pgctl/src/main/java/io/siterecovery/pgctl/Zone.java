@@ -1,15 +1,62 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ZoneConditions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A deployment's ProtectionZone: its two sites and their status. Read lazily, like {@link Group}.
+ *
+ * @param readAt by the clock of the quorum cluster, because the user's may be wrong
  */
-record Zone(JsonNode resource) {
+record Zone(JsonNode resource, Instant readAt) {
+
+    Zone(JsonNode resource) {
+        this(resource, Instant.now());
+    }
+
+    List<Finding> findings() {
+        return Group.findingsOf(resource);
+    }
+
+    /** Empty until a control plane has reported findings. */
+    Optional<Instant> reportedAt() {
+        return Optional.ofNullable(resource.at("/status/reportedAt").textValue())
+                .map(Timestamps::read);
+    }
+
+    boolean isSilent() {
+        return reportedAt()
+                .filter(at -> at.plus(ProtectionZoneStatus.STALE_AFTER).isBefore(readAt))
+                .isPresent();
+    }
+
+    /** Since when the statuses of the deployment and its groups have not been updated. */
+    Optional<Instant> staleSince() {
+        return isSilent()
+                ? reportedAt()
+                : failing(ZoneConditions.KAFKA)
+                        .filter(kafka -> !kafka.reason().equals(ZoneConditions.RECONNECTING))
+                        .map(Condition::lastTransitionTime);
+    }
+
+    Optional<Condition> failing(String type) {
+        return resource.at("/status/conditions")
+                .valueStream()
+                .filter(
+                        one ->
+                                one.path("type").asText().equals(type)
+                                        && one.path("status").asText().equals("False"))
+                .map(one -> ResourceJson.read("status.conditions", one, Condition.class))
+                .findFirst();
+    }
 
     String namespace() {
         return resource.path("metadata").path("namespace").asText();
@@ -87,6 +134,7 @@ record Zone(JsonNode resource) {
                 site.path("verdict").asText(),
                 site.hasNonNull("since") ? Instant.parse(site.path("since").asText()) : null,
                 healthChecks,
-                site.path("warnings").valueStream().map(JsonNode::asText).toList());
+                site.path("warnings").valueStream().map(JsonNode::asText).toList(),
+                site.path("checking").asBoolean());
     }
 }

@@ -3,12 +3,14 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.Site.Role;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Builds the replies of three clusters. */
 final class Estate {
@@ -47,7 +49,13 @@ final class Estate {
             return this;
         }
 
+        Draft finding(Finding finding) {
+            json.withArray("/status/findings").add(ResourceJson.write(finding));
+            return this;
+        }
+
         Draft ready() {
+            json.withArray("/status/findings");
             return with(Group.READY, "True", "Ready");
         }
 
@@ -108,6 +116,13 @@ final class Estate {
                            {"name": "%4$s", "verdict": "%5$s", "witnesses": ["API unreachable"]}]}}
                         """
                                 .formatted(name, primary, primaryStatus, dr, drStatus)));
+    }
+
+    static Zone reporting(Zone zone, Finding... findings) {
+        ObjectNode status =
+                zone.resource().withObject("/status").put("reportedAt", zone.readAt().toString());
+        Stream.of(findings).map(ResourceJson::write).forEach(status.putArray("findings")::add);
+        return zone;
     }
 
     /** An emergency failover that has not ended. */

@@ -193,7 +193,21 @@ public enum Metric {
             Kind.GAUGE,
             "VMs that would not fail over, as `pgctl list unprotected` shows them; counted every 15 seconds",
             Label.TENANT,
-            Label.REASON);
+            Label.REASON),
+    FINDINGS(
+            "site_recovery_findings",
+            Kind.GAUGE,
+            "findings, as `pgctl status` shows them; a series appears with its first finding",
+            Label.TENANT,
+            Label.SEVERITY,
+            Label.FINDING),
+    SITE_STATUS(
+            "site_recovery_site_status",
+            Kind.GAUGE,
+            "1 for the current status of the site, 0 for the others",
+            Label.TENANT,
+            Label.SITE,
+            Label.STATUS);
 
     /** The type of a metric. */
     public enum Kind {
@@ -270,7 +284,18 @@ public enum Metric {
                 "Granting",
                 "RemovingTaints",
                 "StartingVMs",
-                "RollingBack");
+                "RollingBack"),
+        SEVERITY("the severity of a finding", "Critical", "Warning", "Info"),
+        FINDING("in `site_recovery_findings`, the reason of a finding"),
+        STATUS(
+                "the status of a site",
+                "Healthy",
+                "ApiOnlyDown",
+                "LinkDown",
+                "SiteDown",
+                "AgentsDown",
+                "NoDrbd",
+                "Unknown");
 
         /** Replaces a value that the label does not allow. */
         static final String OTHER = "other";
@@ -284,7 +309,7 @@ public enum Metric {
         }
 
         public String key() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == FINDING ? REASON : this).name().toLowerCase(Locale.ROOT);
         }
 
         public String meaning() {

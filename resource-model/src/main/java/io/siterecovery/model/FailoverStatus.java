@@ -5,6 +5,7 @@ import io.siterecovery.model.crd.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +93,29 @@ public record FailoverStatus(
                 @Nullable Double heldSeconds,
         @Schema(
                         "Expected duration, without waits for users. Set only for a dry run of a group that has been measured.")
-                @Nullable Estimate estimate) {
+                @Nullable Estimate estimate,
+        @Schema(
+                        value =
+                                "Why the failover was refused or has failed, or why a dry run would be.",
+                        maxLength = 32768)
+                @Nullable String failure,
+        @Schema(
+                        "Set if the failover was refused because removing taints would affect other groups.")
+                @Nullable TaintConflict taintConflict,
+        @Schema(
+                        value = "Commands that the failover is waiting for.",
+                        maxItems = ManualCommand.MAX_LISTED)
+                @Nullable List<ManualCommand> manualCommands,
+        @Schema(
+                        value =
+                                "Client that set spec.force. Clients choose this name, so it is not verified.",
+                        maxLength = 1024)
+                @Nullable String forcedThrough,
+        @Schema(
+                        value =
+                                "Size of the diverged data that a repair was approved to discard, in bytes. Unset if it is unknown.",
+                        min = 0)
+                @Nullable Long discardedBytes) {
 
     public FailoverStatus(
             @Nullable Long observedGeneration,
@@ -130,6 +153,11 @@ public record FailoverStatus(
                 conditions,
                 result,
                 orderedBy,
+                null,
+                null,
+                null,
+                null,
+                null,
                 null,
                 null);
     }
@@ -207,6 +235,16 @@ public record FailoverStatus(
                 null);
     }
 
+    public record TaintConflict(
+            @Schema(value = "Cluster with the tainted nodes.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    String cluster,
+            @Schema(
+                            value =
+                                    "Groups with VMs on those nodes. Those of other deployments are only counted.",
+                            maxItems = 4096)
+                    List<String> groups,
+            @Schema("True if force would override the check.") boolean canForce) {}
+
     public record MemberProgress(
             @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
             @Schema(
@@ -282,11 +320,18 @@ public record FailoverStatus(
 
         /** For example "6 s, 95th percentile 9 s (based on 3 failovers)". */
         public String described() {
+            return described(DurationText::of);
+        }
+
+        /**
+         * @param median words the median, which is given in seconds
+         */
+        public String described(LongFunction<String> median) {
             return basis.equals(TEST)
-                    ? DurationText.of(p50Seconds) + ", VM start only (based on a test failover)"
+                    ? median.apply(p50Seconds) + ", VM start only (based on a test failover)"
                     : "%s, 95th percentile %s (based on %d %s)"
                             .formatted(
-                                    DurationText.of(p50Seconds),
+                                    median.apply(p50Seconds),
                                     DurationText.of(p95Seconds),
                                     samples,
                                     samples == 1 ? "failover" : "failovers");

@@ -99,10 +99,47 @@ public record ProtectionGroupSpec(
                                 "DNS names that follow the active site. Each must be in a domain that the platform has granted to the deployment.",
                         maxItems = 16,
                         key = "name")
-                @Nullable List<DnsName> dns) {
+                @Nullable List<DnsName> dns,
+        @Schema(
+                        value =
+                                "Recovery point objective. A critical finding is raised when the standby site has not been known to be in sync for this many seconds.",
+                        min = 1,
+                        max = 604_800)
+                @Nullable Integer rpoSeconds) {
 
     public ProtectionGroupSpec {
         virtualMachines = Objects.requireNonNullElse(virtualMachines, List.of());
+    }
+
+    public ProtectionGroupSpec(
+            @Nullable List<Member> virtualMachines,
+            @Nullable String desiredState,
+            @Nullable ReplicationPolicy replicationPolicy,
+            @Nullable Boolean paused,
+            @Nullable Integer priority,
+            @Nullable String driftPolicy,
+            @Nullable String vmPower,
+            @Nullable TestSchedule testSchedule,
+            @Nullable String shutdown,
+            @Nullable VmSelector selector,
+            @Nullable List<String> include,
+            @Nullable Boolean keepAddresses,
+            @Nullable List<DnsName> dns) {
+        this(
+                virtualMachines,
+                desiredState,
+                replicationPolicy,
+                paused,
+                priority,
+                driftPolicy,
+                vmPower,
+                testSchedule,
+                shutdown,
+                selector,
+                include,
+                keepAddresses,
+                dns,
+                null);
     }
 
     public ProtectionGroupSpec(
@@ -125,6 +162,7 @@ public record ProtectionGroupSpec(
                 vmPower,
                 testSchedule,
                 shutdown,
+                null,
                 null,
                 null,
                 null,
@@ -214,7 +252,8 @@ public record ProtectionGroupSpec(
                 selector,
                 include,
                 keepAddresses,
-                dns);
+                dns,
+                rpoSeconds);
     }
 
     /** A VM of the group. */

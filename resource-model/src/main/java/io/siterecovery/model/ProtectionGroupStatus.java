@@ -69,7 +69,12 @@ public record ProtectionGroupStatus(
                 @Nullable List<UnprotectedVm> unprotected,
         @Schema(
                         "The group's place in the plan that a site recovery follows. It is stored at the sites for pgctl force-start.")
-                @Nullable PlanStage planStage) {
+                @Nullable PlanStage planStage,
+        @Schema(
+                        value =
+                                "Findings about the group, the most severe first. The ProtectionZone lists those of the whole deployment.",
+                        maxItems = Finding.MAX_FINDINGS)
+                @Nullable List<Finding> findings) {
 
     /** Maximum number of entries in {@code pastDataAtRisk}. */
     public static final int MOST_RISKS = 50;
@@ -108,6 +113,7 @@ public record ProtectionGroupStatus(
                 lastTest,
                 pastDataAtRisk,
                 unprotected,
+                null,
                 null);
     }
 
@@ -210,6 +216,32 @@ public record ProtectionGroupStatus(
                 null);
     }
 
+    public ProtectionGroupStatus withFindings(List<Finding> found) {
+        return new ProtectionGroupStatus(
+                observedGeneration,
+                state,
+                vmCount,
+                replication,
+                currentState,
+                replicationHealth,
+                syncState,
+                warnings,
+                activeCluster,
+                ownershipEpoch,
+                virtualMachines,
+                dataAtRisk,
+                conditions,
+                lastTest,
+                pastDataAtRisk,
+                unprotected,
+                planStage,
+                found);
+    }
+
+    public record DoubleRun(
+            @Schema("Time when it was observed.") Instant at,
+            @Schema("True once the VM has been stopped or restarted.") boolean restarted) {}
+
     public record PlanStage(
             @Schema(value = "Name of the RecoveryPlan.", maxLength = Names.SUBDOMAIN_LENGTH)
                     String plan,
@@ -253,7 +285,17 @@ public record ProtectionGroupStatus(
                     @Nullable DivergedData divergence,
             @Schema(
                             "Size of the VM's last launcher pod, which the capacity check expects at the other site.")
-                    @Nullable Launcher launcher) {
+                    @Nullable Launcher launcher,
+            @Schema(
+                            "Whether the VM does its work at the active site. Stopped means on purpose. It is the same on every cluster.")
+                    @Nullable Availability availability,
+            @Schema("The last time that the VM ran at both sites at once.")
+                    @Nullable DoubleRun ranAtBothSites,
+            @Schema(
+                            value =
+                                    "Standby site at which the VM could write. Set until the replicas agree again.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
+                    @Nullable String ranElsewhereOn) {
 
         public MemberStatus(
                 String name,
@@ -261,7 +303,7 @@ public record ProtectionGroupStatus(
                 @Nullable String reason,
                 @Nullable List<VolumeStatus> volumes,
                 @Nullable DivergedData divergence) {
-            this(name, state, reason, volumes, divergence, null);
+            this(name, state, reason, volumes, divergence, null, null, null, null);
         }
 
         public MemberStatus(
@@ -329,7 +371,52 @@ public record ProtectionGroupStatus(
             @Schema(value = "DRBD replication state.", maxLength = 63) @Nullable String replication,
             @Schema(value = "Bytes that are out of sync, rounded up to a power of two.", min = 0)
                     @Nullable Long outOfSyncBytes,
-            @Schema("Time when the volume entered this state.") @Nullable Instant since) {}
+            @Schema("Time when the volume entered this state.") @Nullable Instant since,
+            @Schema(
+                            value =
+                                    "The data at the standby site, relative to the active site. Asynchronous: it lacks only the writes in flight.",
+                            words = {"InSync", "Asynchronous", "Behind", "Diverged", "Unknown"})
+                    @Nullable String standby,
+            @Schema(
+                            "Time when the standby site was last known to have all writes. Unset while it has them.")
+                    @Nullable Instant lastInSync) {
+
+        public VolumeStatus(
+                String pvc,
+                @Nullable String drbdResource,
+                @Nullable Integer volume,
+                @Nullable String localDisk,
+                @Nullable String peerDisk,
+                @Nullable String replication,
+                @Nullable Long outOfSyncBytes,
+                @Nullable Instant since) {
+            this(
+                    pvc,
+                    drbdResource,
+                    volume,
+                    localDisk,
+                    peerDisk,
+                    replication,
+                    outOfSyncBytes,
+                    since,
+                    null,
+                    null);
+        }
+
+        public VolumeStatus withStandby(String state, @Nullable Instant inSyncAt) {
+            return new VolumeStatus(
+                    pvc,
+                    drbdResource,
+                    volume,
+                    localDisk,
+                    peerDisk,
+                    replication,
+                    outOfSyncBytes,
+                    since,
+                    state,
+                    inSyncAt);
+        }
+    }
 
     public record DataAtRisk(
             @Schema(

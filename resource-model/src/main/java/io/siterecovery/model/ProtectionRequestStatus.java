@@ -62,7 +62,31 @@ public record ProtectionRequestStatus(
                         value = "Conditions, such as the progress of the initial sync.",
                         maxItems = 16,
                         key = "type")
-                @Nullable List<Condition> conditions) {
+                @Nullable List<Condition> conditions,
+        @Schema("Progress of the initial sync.") @Nullable Sync sync) {
+
+    public ProtectionRequestStatus(
+            @Nullable String phase,
+            @Nullable String message,
+            @Nullable String step,
+            @Nullable Instant since,
+            @Nullable String cluster,
+            @Nullable Long stoppedGeneration,
+            @Nullable Long observedGeneration,
+            @Nullable List<Disk> disks,
+            @Nullable List<Condition> conditions) {
+        this(
+                phase,
+                message,
+                step,
+                since,
+                cluster,
+                stoppedGeneration,
+                observedGeneration,
+                disks,
+                conditions,
+                null);
+    }
 
     /** The status before the first observation. */
     public static final ProtectionRequestStatus NONE =
@@ -102,6 +126,25 @@ public record ProtectionRequestStatus(
         return content(cluster, stoppedGeneration, observedGeneration, disks, all);
     }
 
+    public ProtectionRequestStatus withSync(Sync progress) {
+        return new ProtectionRequestStatus(
+                phase,
+                message,
+                step,
+                since,
+                cluster,
+                stoppedGeneration,
+                observedGeneration,
+                disks,
+                conditions,
+                progress);
+    }
+
+    public record Sync(
+            @Schema(value = "Share of the data that has been copied.", min = 0, max = 100)
+                    int percent,
+            @Schema(value = "Bytes that remain to be copied.", min = 0) long leftBytes) {}
+
     private ProtectionRequestStatus progress(
             @Nullable String newPhase,
             @Nullable String newMessage,
@@ -116,7 +159,8 @@ public record ProtectionRequestStatus(
                 stoppedGeneration,
                 observedGeneration,
                 disks,
-                conditions);
+                conditions,
+                sync);
     }
 
     private ProtectionRequestStatus content(
@@ -134,7 +178,8 @@ public record ProtectionRequestStatus(
                 newStoppedGeneration,
                 newObservedGeneration,
                 newDisks,
-                newConditions);
+                newConditions,
+                sync);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.siterecovery.model;
 
 import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Schema;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,40 @@ public record ProtectionZoneStatus(
                                 "History of the data at risk across all groups over the last "
                                         + "day, oldest first. Each entry applies until the next one.",
                         maxItems = 200)
-                @Nullable List<RiskStatus> dataAtRisk) {
+                @Nullable List<RiskStatus> dataAtRisk,
+        @Schema(
+                        value =
+                                "What users should know about the deployment, the most urgent first.",
+                        maxItems = Finding.MAX_FINDINGS)
+                @Nullable List<Finding> findings,
+        @Schema(
+                        "Time when a control plane last confirmed this status. It is renewed every 20 seconds; after 60 seconds, the status is stale.")
+                @Nullable Instant reportedAt) {
+
+    public static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
+    public static final Duration STALE_AFTER = Duration.ofSeconds(60);
+
+    public ProtectionZoneStatus(
+            @Nullable Long observedGeneration,
+            @Nullable String phase,
+            @Nullable List<SiteStatus> sites,
+            @Nullable List<LimitStatus> limits,
+            @Nullable List<Condition> conditions,
+            @Nullable List<String> namespaces,
+            @Nullable String verdicts,
+            @Nullable List<RiskStatus> dataAtRisk) {
+        this(
+                observedGeneration,
+                phase,
+                sites,
+                limits,
+                conditions,
+                namespaces,
+                verdicts,
+                dataAtRisk,
+                null,
+                null);
+    }
 
     public ProtectionZoneStatus(
             @Nullable Long observedGeneration,
@@ -48,7 +82,17 @@ public record ProtectionZoneStatus(
             @Nullable List<Condition> conditions,
             @Nullable List<String> namespaces,
             @Nullable String verdicts) {
-        this(observedGeneration, phase, sites, limits, conditions, namespaces, verdicts, null);
+        this(
+                observedGeneration,
+                phase,
+                sites,
+                limits,
+                conditions,
+                namespaces,
+                verdicts,
+                null,
+                null,
+                null);
     }
 
     public ProtectionZoneStatus(
@@ -71,19 +115,53 @@ public record ProtectionZoneStatus(
                 conditions,
                 namespaces,
                 verdicts,
-                dataAtRisk);
+                dataAtRisk,
+                findings,
+                reportedAt);
     }
 
     /** A copy with other namespaces. */
     public ProtectionZoneStatus having(@Nullable List<String> held) {
         return new ProtectionZoneStatus(
-                observedGeneration, phase, sites, limits, conditions, held, verdicts, dataAtRisk);
+                observedGeneration,
+                phase,
+                sites,
+                limits,
+                conditions,
+                held,
+                verdicts,
+                dataAtRisk,
+                findings,
+                reportedAt);
     }
 
     /** A copy with a new history of the data at risk. */
     public ProtectionZoneStatus risking(@Nullable List<RiskStatus> past) {
         return new ProtectionZoneStatus(
-                observedGeneration, phase, sites, limits, conditions, namespaces, verdicts, past);
+                observedGeneration,
+                phase,
+                sites,
+                limits,
+                conditions,
+                namespaces,
+                verdicts,
+                past,
+                findings,
+                reportedAt);
+    }
+
+    public ProtectionZoneStatus withFindings(@Nullable List<Finding> found, @Nullable Instant at) {
+        return new ProtectionZoneStatus(
+                observedGeneration,
+                phase,
+                sites,
+                limits,
+                conditions,
+                namespaces,
+                verdicts,
+                dataAtRisk,
+                found,
+                at);
     }
 
     public record RiskStatus(
@@ -138,14 +216,17 @@ public record ProtectionZoneStatus(
                             value =
                                     "Risks that do not affect the status, such as a DRBD version with known faults.",
                             maxItems = 16)
-                    @Nullable List<String> warnings) {
+                    @Nullable List<String> warnings,
+            @Schema(
+                            "True in the first seconds after the site stopped answering, until DRBD shows whether it is down.")
+                    @Nullable Boolean checking) {
 
         public SiteStatus(
                 String name,
                 String verdict,
                 @Nullable Instant since,
                 @Nullable List<String> witnesses) {
-            this(name, verdict, since, witnesses, null);
+            this(name, verdict, since, witnesses, null, null);
         }
     }
 }

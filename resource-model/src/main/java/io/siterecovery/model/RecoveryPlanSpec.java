@@ -281,5 +281,18 @@ public record RecoveryPlanSpec(
                             value = "How long the approval is expected to take, for the forecast.",
                             min = 0,
                             max = 86400)
-                    @Nullable Integer expectedSeconds) {}
+                    @Nullable Integer expectedSeconds,
+            @Schema(
+                            value =
+                                    "What the approver should check or do first. It is shown wherever the run asks for the approval.",
+                            maxLength = 1024)
+                    @Nullable String instructions) {
+
+        public Approval(
+                List<String> users,
+                @Nullable Boolean notRequester,
+                @Nullable Integer expectedSeconds) {
+            this(users, notRequester, expectedSeconds, null);
+        }
+    }
 }

@@ -14,7 +14,7 @@ public record RecoveryPlanStatus(
                 @Nullable Integer groupCount,
         @Schema(
                         value =
-                                "Conditions of the plan. Ready is False if the plan is invalid. MeetsObjective compares the forecast with spec.rtoSeconds.",
+                                "Conditions of the plan. Ready is False if the plan is invalid, or one of its groups is not ready. MeetsObjective compares the forecast with spec.rtoSeconds.",
                         maxItems = 32,
                         key = "type")
                 @Nullable List<Condition> conditions,

@@ -6,6 +6,7 @@ import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Schema;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The durable state of a run. It is stored before any of its effects are carried out. */
@@ -96,7 +97,16 @@ public record RecoveryRunStatus(
                         value =
                                 "Data loss that was measured when the source returned. It is added after the run has finished, and is not covered by the report's digest.",
                         maxItems = MAX_MEASURED_LOSSES)
-                @Nullable List<GroupOutcome.MeasuredLoss> measuredLosses) {
+                @Nullable List<GroupOutcome.MeasuredLoss> measuredLosses,
+        @Schema(
+                        value =
+                                "The message without its instructions for users of kubectl. Unset if it has none.",
+                        maxLength = 32768)
+                @Nullable String summary,
+        @Schema(
+                        value = "Decisions that the run is waiting for.",
+                        maxItems = RecoveryPlanSpec.MAX_GROUPS + RecoveryPlanSpec.MAX_STEPS)
+                @Nullable List<Awaited> awaited) {
 
     public static final int MAX_DECISIONS = 256;
     public static final int MAX_EARLIER_ATTEMPTS = 128;
@@ -158,8 +168,28 @@ public record RecoveryRunStatus(
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
+
+    /** What pgctl and Site Manager show, which have their own ways to decide. */
+    public String described() {
+        return summary != null ? summary : Objects.requireNonNullElse(message, "not started yet");
+    }
+
+    public record Awaited(
+            @Schema(value = "Name of the step.", maxLength = 256) String step,
+            @Schema("Attempt that a decision must name.") int attempt,
+            @Schema(value = "Actions that the run accepts.", maxItems = 8)
+                    List<RecoveryDecisionSpec.Action> actions,
+            @Schema(
+                            value = "Users who may approve. Unset unless the step is an approval.",
+                            maxLength = 256,
+                            maxItems = 16)
+                    @Nullable List<String> approvers,
+            @Schema(value = "What the plan asks the approver to check.", maxLength = 1024)
+                    @Nullable String instructions) {}
 
     public enum Phase {
         CHECKING,
@@ -335,6 +365,19 @@ public record RecoveryRunStatus(
         @JsonIgnore
         public boolean isGroup() {
             return name.contains("/");
+        }
+
+        /**
+         * Whether the run has yet to finish the step. One whose dry run has passed starts again.
+         */
+        @JsonIgnore
+        public boolean isOpen() {
+            return awaitsDecision()
+                    || switch (state) {
+                        case PENDING, RUNNING, HELD, WAITING -> true;
+                        case SUCCEEDED -> attempt == 0 && child != null;
+                        case ROLLING_BACK, FAILED, UNKNOWN, ROLLED_BACK, SKIPPED -> false;
+                    };
         }
 
         public boolean awaitsDecision() {

@@ -22,6 +22,10 @@ final class EventSummary {
                                     of(data, "verdict"),
                                     of(data, "since"),
                                     list(data.path("witnesses")));
+            case "finding.changed.v1" ->
+                    "%s %s: %s"
+                            .formatted(
+                                    of(data, "change"), of(data, "severity"), of(data, "message"));
             case "test-failover.ended.v1" ->
                     "%s %s: %s"
                             .formatted(of(data, "test"), of(data, "result"), of(data, "message"));

@@ -87,7 +87,10 @@ public final class OperationLog {
 
     private void writeEvents(
             String name, CustomResourceFact failover, String step, String message, Instant at) {
-        boolean warning = step.endsWith("Failed") || step.equals("RollingBack");
+        // A dry run changes nothing, and every preview creates some.
+        boolean warning =
+                (step.endsWith("Failed") || step.equals("RollingBack"))
+                        && !failover.spec().path("dryRun").asBoolean();
         events.write(
                 ports.quorum(),
                 new InvolvedObject(

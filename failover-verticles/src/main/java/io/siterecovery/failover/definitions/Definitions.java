@@ -7,8 +7,8 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -58,7 +58,7 @@ public final class Definitions implements Capability {
     private final Map<GroupId, SyncCache> caches = new HashMap<>();
     private final Map<GroupId, SyncCache> reverseCaches = new HashMap<>();
     private final Map<GroupId, SyncCache> failoverCaches = new HashMap<>();
-    private final Map<GroupId, Findings> findings = new HashMap<>();
+    private final Map<GroupId, SyncResult> findings = new HashMap<>();
 
     /**
      * @param onFindingsChanged called when the findings of a group have changed
@@ -114,8 +114,8 @@ public final class Definitions implements Capability {
         return queue.isRunning(group);
     }
 
-    public Findings findings(GroupId group) {
-        return findings.getOrDefault(group, Findings.NONE);
+    public SyncResult findings(GroupId group) {
+        return findings.getOrDefault(group, SyncResult.NONE);
     }
 
     private Optional<Instant> reconcile(GroupId group) {
@@ -135,7 +135,7 @@ public final class Definitions implements Capability {
             }
             return Optional.empty();
         }
-        Optional<Finding> noNamespace = namespaces.ensure(observed, direction.get());
+        Optional<SyncProblem> noNamespace = namespaces.ensure(observed, direction.get());
         if (noNamespace.isEmpty()
                 && findings(group).findings().stream()
                         .anyMatch(finding -> finding.id().kind().equals(ResourceKind.NAMESPACE))) {
@@ -274,8 +274,8 @@ public final class Definitions implements Capability {
         return observed.ownership().orElseThrow().ownership().epoch();
     }
 
-    private void updateFindings(GroupId group, Findings now) {
-        Findings before = findings.put(group, now);
+    private void updateFindings(GroupId group, SyncResult now) {
+        SyncResult before = findings.put(group, now);
         if (!now.equals(before)) {
             onFindingsChanged.accept(group);
         }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
 import io.siterecovery.failover.runtime.Ports;
@@ -43,7 +43,7 @@ final class NamespaceCopies {
     }
 
     /** Returns why the namespace is missing; empty if it exists or is not included. */
-    Optional<Finding> ensure(GroupObservation observed, Direction direction) {
+    Optional<SyncProblem> ensure(GroupObservation observed, Direction direction) {
         if (!NetworkFeatures.of(observed).namespace()
                 || observed.site(direction.to()).flatMap(GroupObservation.Site::copy).isPresent()) {
             return Optional.empty();
@@ -71,7 +71,7 @@ final class NamespaceCopies {
         }
         return problem.map(
                 why ->
-                        new Finding.Missing(
+                        new SyncProblem.Missing(
                                 new ObjectRef(ResourceKind.NAMESPACE, "", name),
                                 "is not created: " + why,
                                 false));

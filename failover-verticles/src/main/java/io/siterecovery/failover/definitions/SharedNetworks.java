@@ -6,7 +6,7 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -34,7 +34,7 @@ final class SharedNetworks {
     /**
      * @param recheckAt empty if the group uses no such network
      */
-    record Result(List<Finding> missing, Optional<Instant> recheckAt) {}
+    record Result(List<SyncProblem> missing, Optional<Instant> recheckAt) {}
 
     private final Ports ports;
 
@@ -45,7 +45,7 @@ final class SharedNetworks {
     /**
      * @param before the previous findings, which remain valid while the site is unreachable
      */
-    Result check(GroupObservation observed, Direction direction, List<Finding> before) {
+    Result check(GroupObservation observed, Direction direction, List<SyncProblem> before) {
         NetworkMap map = observed.networksFrom(direction.from());
         List<Need> networks =
                 observed.site(direction.from()).stream()
@@ -58,7 +58,7 @@ final class SharedNetworks {
                                                 || isMapped(need, map))
                         .distinct()
                         .toList();
-        List<Finding> missing =
+        List<SyncProblem> missing =
                 Stream.concat(
                                 networks.stream()
                                         .flatMap(
@@ -82,10 +82,10 @@ final class SharedNetworks {
                 && map.entry(need.namespace(), need.name()).isPresent();
     }
 
-    private Optional<Finding> atTarget(
-            Need network, NetworkMap map, Direction direction, List<Finding> before) {
+    private Optional<SyncProblem> atTarget(
+            Need network, NetworkMap map, Direction direction, List<SyncProblem> before) {
         Optional<NetworkMap.Entry> mapping = map.entry(network.namespace(), network.name());
-        Finding finding =
+        SyncProblem finding =
                 mapping.map(entry -> unmapped(entry, direction))
                         .orElseGet(() -> missing(network, direction));
         return mapping.flatMap(NetworkMap.Entry::fault).isPresent()
@@ -94,9 +94,9 @@ final class SharedNetworks {
                 : Optional.empty();
     }
 
-    private static Finding unmapped(NetworkMap.Entry entry, Direction direction) {
+    private static SyncProblem unmapped(NetworkMap.Entry entry, Direction direction) {
         String network = entry.fault().isPresent() ? entry.from() : entry.to();
-        return new Finding.Missing(
+        return new SyncProblem.Missing(
                 new ObjectRef(
                         ResourceKind.NETWORK_ATTACHMENT,
                         NetworkMap.namespaceOf(network),
@@ -115,7 +115,7 @@ final class SharedNetworks {
                 true);
     }
 
-    private boolean isMissing(Finding finding, ClusterId site, List<Finding> before) {
+    private boolean isMissing(SyncProblem finding, ClusterId site, List<SyncProblem> before) {
         ObjectRef id = finding.id();
         return await(
                 ports.cluster(site.name())
@@ -125,16 +125,16 @@ final class SharedNetworks {
     }
 
     /** Running VMs keep a network that was deleted, so nothing else shows that it is gone. */
-    private static Finding lost(Need network, Direction direction) {
-        return new Finding.Orphaned(
+    private static SyncProblem lost(Need network, Direction direction) {
+        return new SyncProblem.Orphaned(
                 new ObjectRef(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
                 ("does not exist in namespace %s on the active site %s, so VMs that use it cannot"
                                 + " restart there. Ask an administrator to create it")
                         .formatted(network.namespace(), direction.from()));
     }
 
-    private static Finding missing(Need network, Direction direction) {
-        return new Finding.Missing(
+    private static SyncProblem missing(Need network, Direction direction) {
+        return new SyncProblem.Missing(
                 new ObjectRef(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
                 ("does not exist in namespace %s on %s, and networks in other namespaces are not"
                                 + " synced. Ask an administrator to create it there")

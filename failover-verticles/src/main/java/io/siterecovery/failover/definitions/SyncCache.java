@@ -5,9 +5,9 @@ import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.definition.StandbyEdits;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
@@ -53,7 +53,7 @@ final class SyncCache {
      * @param retry when to compare again even if neither has changed
      */
     private record Comparison(
-            Stamp here, Stamp there, Optional<Finding> finding, Optional<Retry> retry) {
+            Stamp here, Stamp there, Optional<SyncProblem> finding, Optional<Retry> retry) {
 
         boolean isStillOf(DefinitionPair pair) {
             return here.equals(pair.here()) && there.equals(pair.there());
@@ -142,7 +142,7 @@ final class SyncCache {
                 && (result == null || result.finding().isEmpty());
     }
 
-    void recordFinding(DefinitionPair pair, Optional<Finding> finding) {
+    void recordFinding(DefinitionPair pair, Optional<SyncProblem> finding) {
         recordResult(pair, pair.there(), finding);
     }
 
@@ -174,7 +174,7 @@ final class SyncCache {
     }
 
     /** Records a finding whose cause is external to both objects, and schedules a retry. */
-    void postpone(DefinitionPair pair, Finding finding, Instant now) {
+    void postpone(DefinitionPair pair, SyncProblem finding, Instant now) {
         Duration pause = nextBackoff(pair);
         comparisons.put(
                 pair.id(),
@@ -197,7 +197,8 @@ final class SyncCache {
                 new Comparison(
                         pair.here(),
                         pair.there(),
-                        Optional.of(new Finding.Refused(pair.id(), describe(pair, why), prevents)),
+                        Optional.of(
+                                new SyncProblem.Refused(pair.id(), describe(pair, why), prevents)),
                         Optional.of(new Retry(now.plus(pause), pause))));
     }
 
@@ -269,7 +270,7 @@ final class SyncCache {
     }
 
     /** Records that another tool reverted the object. It is rewritten after a pause. */
-    void backOff(DefinitionPair pair, Finding finding, Instant now) {
+    void backOff(DefinitionPair pair, SyncProblem finding, Instant now) {
         comparisons.put(
                 pair.id(),
                 new Comparison(
@@ -280,7 +281,7 @@ final class SyncCache {
     }
 
     /** Records the object returned by our write. The watch will report the same digest. */
-    void recordResult(DefinitionPair pair, Stamp there, Optional<Finding> finding) {
+    void recordResult(DefinitionPair pair, Stamp there, Optional<SyncProblem> finding) {
         comparisons.put(pair.id(), new Comparison(pair.here(), there, finding, Optional.empty()));
         if (finding.isEmpty()) {
             markInSync(pair, there);
@@ -358,13 +359,13 @@ final class SyncCache {
                 .map(Stamp::text);
     }
 
-    Findings findings(List<List<DefinitionPair>> phases) {
+    SyncResult findings(List<List<DefinitionPair>> phases) {
         List<DefinitionPair> pairs = phases.stream().flatMap(List::stream).toList();
         Set<ObjectRef> present = pairs.stream().map(DefinitionPair::id).collect(Collectors.toSet());
         comparisons.keySet().retainAll(present);
         Stream.of(written, seals, records, lastInSync)
                 .forEach(byName -> byName.keySet().retainAll(present));
-        List<Finding> found = new ArrayList<>();
+        List<SyncProblem> found = new ArrayList<>();
         boolean all = true;
         for (DefinitionPair pair : pairs) {
             Comparison last = comparisons.get(pair.id());
@@ -375,6 +376,6 @@ final class SyncCache {
                 all &= accepted(pair).isPresent();
             }
         }
-        return new Findings(Optional.of(direction.to()), all, pairs.size(), found);
+        return new SyncResult(Optional.of(direction.to()), all, pairs.size(), found);
     }
 }

@@ -12,7 +12,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.definition.DefinitionPolicy;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
-import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -300,7 +300,9 @@ final class SyncPass {
                                 return write.get();
                             }
                             memory.postpone(
-                                    pair, new Finding.InUse(id, memory.direction), runtime.now());
+                                    pair,
+                                    new SyncProblem.InUse(id, memory.direction),
+                                    runtime.now());
                             return Future.succeededFuture();
                         });
     }
@@ -389,7 +391,7 @@ final class SyncPass {
         return asked;
     }
 
-    private Future<Void> recordFinding(DefinitionPair pair, Optional<Finding> finding) {
+    private Future<Void> recordFinding(DefinitionPair pair, Optional<SyncProblem> finding) {
         memory.recordFinding(pair, finding);
         return Future.succeededFuture();
     }

@@ -281,13 +281,13 @@ public final class Failovers implements Capability {
         }
         if (next.equals(pending) && stored.status().step() != null) {
             memory.statusWriter.write(
-                    store, stored, pending, () -> ProgressReports.waiting(stored, observed), now);
+                    store, stored, pending, () -> progressReports.waiting(stored, observed), now);
             return false;
         }
         if (!memory.statusWriter.awaitInFlight()) {
             Progress progress =
                     switch (next) {
-                        case Pending _ -> ProgressReports.waiting(stored, observed);
+                        case Pending _ -> progressReports.waiting(stored, observed);
                         case Finished _ when stored.order().isDryRun() ->
                                 progressReports.dryRun(stored.order(), observed, next);
                         case Active _, Finished _ -> Progress.NONE;

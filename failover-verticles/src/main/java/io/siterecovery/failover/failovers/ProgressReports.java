@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.VmProgress;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.status.DivergedVms;
 import io.siterecovery.failover.core.group.status.DryRunForecast;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.proof.EmergencyProof;
@@ -22,8 +23,10 @@ import io.siterecovery.failover.core.proof.LossEstimate;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.Progress;
+import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus.Operation;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +34,19 @@ import org.jspecify.annotations.Nullable;
 /** Reports the progress of a failover within its step. */
 record ProgressReports(FailoverObserver observer, String tenant) {
 
-    static Progress waiting(Stored stored, Preflight.Observed observed) {
-        return Progress.waiting(BlockingReason.of(stored.order(), observed));
+    Progress waiting(Stored stored, Preflight.Observed observed) {
+        return Progress.waiting(BlockingReason.of(stored.order(), observed))
+                .discarding(discarded(stored.order(), observed));
+    }
+
+    /** It is recorded before the repair starts, because DRBD forgets the amount. */
+    private @Nullable Long discarded(FailoverRequest request, Preflight.Observed observed) {
+        FailoverSpec.Reprotect repair = request.spec().reprotect();
+        return repair != null
+                        && repair.discard() != null
+                        && observed.subject() instanceof Preflight.Subject.Known known
+                ? new DivergedVms(observer.group(known.group(), observed.now())).totalBytes()
+                : null;
     }
 
     /** The progress of a running failover. */
@@ -61,6 +75,8 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                 stays ? blocking(state, observed) : "",
                 memory.forcingClient,
                 null,
+                null,
+                stays ? BlockingReason.commands(state, observed) : List.of(),
                 null);
     }
 

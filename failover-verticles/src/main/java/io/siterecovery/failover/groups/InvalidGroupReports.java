@@ -94,6 +94,7 @@ public final class InvalidGroupReports implements Capability {
                                         invalid.cluster(),
                                         invalid.object().meta().resourceVersion(),
                                         GroupReport.ofInvalid(
+                                                group,
                                                 invalid.why(),
                                                 unprotected(invalid),
                                                 invalid.object().meta().generation(),
@@ -116,6 +117,10 @@ public final class InvalidGroupReports implements Capability {
     }
 
     private boolean isReported(InvalidGroup invalid) {
+        if (!invalid.object().status().has("findings")) {
+            return false;
+        }
+
         // The last valid definition is gone, unless it is at a site that has not been listed.
         if (invalid.object().status().has("ownershipEpoch")
                 && views.sites().stream().allMatch(views::known)) {

@@ -3,6 +3,7 @@ package io.siterecovery.failover.plans;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.findings.FindingLists;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.power.Sides;
@@ -101,7 +102,9 @@ final class RunObserver {
                 group,
                 views.labels(group, definition),
                 Objects.requireNonNullElse(definition.spec().priority(), DEFAULT_PRIORITY),
-                sites);
+                sites,
+                views.currentObject(group)
+                        .flatMap(copy -> FindingLists.blocker(copy.status().findings())));
     }
 
     RunObservation observe(

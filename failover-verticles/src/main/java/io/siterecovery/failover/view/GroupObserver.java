@@ -3,7 +3,7 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
@@ -50,7 +50,7 @@ final class GroupObserver {
     private final MemberViews members;
     private final TaintViews taints;
     private final Function<ClusterId, Optional<Boolean>> fenceEnforced;
-    private final Function<GroupId, Findings> findings;
+    private final Function<GroupId, SyncResult> findings;
     private final List<ClusterId> clusters;
     private final NewMembers newcomers;
     private final NetworkMap networks;
@@ -65,7 +65,7 @@ final class GroupObserver {
             MemberViews members,
             TaintViews taints,
             Function<ClusterId, Optional<Boolean>> fenceEnforced,
-            Function<GroupId, Findings> findings) {
+            Function<GroupId, SyncResult> findings) {
         this.view = view;
         this.tenant = tenant;
         this.deployment = deployment;

@@ -205,6 +205,11 @@ final class GroupRegister {
                 .flatMap(this::copy);
     }
 
+    /** The object as it is stored, even if it is invalid. */
+    Optional<Copy> storedObject(ClusterId site, GroupId group) {
+        return object(site, group).flatMap(this::copy);
+    }
+
     Optional<Copy> siteCopy(ClusterId site, GroupId group) {
         return object(site, group)
                 .flatMap(this::copy)
@@ -365,7 +370,8 @@ final class GroupRegister {
                                         copy.spec().selector(),
                                         copy.spec().include(),
                                         copy.spec().keepAddresses(),
-                                        copy.spec().dns()))
+                                        copy.spec().dns(),
+                                        now.spec().rpoSeconds()))
                 .map(spec -> new Definition(written, now.meta(), spec));
     }
 

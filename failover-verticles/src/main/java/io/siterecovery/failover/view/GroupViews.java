@@ -4,7 +4,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.fit.Demand;
@@ -35,10 +35,12 @@ import io.siterecovery.platform.Urgency;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -67,7 +69,7 @@ public final class GroupViews {
             TenantView view,
             Tenant tenant,
             Function<ClusterId, Optional<Boolean>> fenceEnforced,
-            Function<GroupId, Findings> findings) {
+            Function<GroupId, SyncResult> findings) {
         this.view = view;
         this.tenant = tenant;
         this.deployment = new Deployment(view, tenant);
@@ -344,6 +346,35 @@ public final class GroupViews {
     /** The group's object in {@code dr-<d>}, if it is defined there. */
     public Optional<Copy> quorumCopy(GroupId group) {
         return register.quorumCopy(group);
+    }
+
+    /** The object with the most current status. That at an unreachable or returning site is old. */
+    public Optional<Copy> currentObject(GroupId group) {
+        record Stored(ClusterId site, Copy object) {}
+        return sites().stream()
+                .flatMap(
+                        site ->
+                                register
+                                        .storedObject(site, group)
+                                        .map(object -> new Stored(site, object))
+                                        .stream())
+                .max(
+                        Comparator.comparing((Stored one) -> known(one.site()))
+                                .thenComparing(
+                                        one ->
+                                                Objects.requireNonNullElse(
+                                                        one.object().status().ownershipEpoch(), 0L))
+                                .thenComparing(
+                                        one ->
+                                                one.site()
+                                                        .name()
+                                                        .equals(
+                                                                one.object()
+                                                                        .status()
+                                                                        .activeCluster()))
+                                .thenComparing(one -> !one.object().isManagedCopy()))
+                .map(Stored::object)
+                .or(() -> quorumCopy(group));
     }
 
     /** Whether the group is defined in {@code dr-<d>}, even if that object is invalid now. */

@@ -25,6 +25,12 @@ import java.util.stream.Stream;
  */
 public record UnprotectedVms(TenantView view, GroupViews views, Tenant tenant) {
     public Map<String, Integer> byReason() {
+        Map<String, Integer> counts = new HashMap<>();
+        reasons().values().forEach(reason -> counts.merge(reason, 1, Integer::sum));
+        return counts;
+    }
+
+    public Map<ObjectName, String> reasons() {
         Map<ObjectName, String> reasons = new HashMap<>();
         Map<ObjectName, String> reported = reported();
         Set<String> tests =
@@ -62,9 +68,7 @@ public record UnprotectedVms(TenantView view, GroupViews views, Tenant tenant) {
                 }
             }
         }
-        Map<String, Integer> counts = new HashMap<>();
-        reasons.values().forEach(reason -> counts.merge(reason, 1, Integer::sum));
-        return counts;
+        return reasons;
     }
 
     private Optional<String> reason(

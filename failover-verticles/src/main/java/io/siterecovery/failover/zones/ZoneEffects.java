@@ -5,6 +5,7 @@ import io.siterecovery.events.EventType;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.operation.FindingChanged;
 import io.siterecovery.events.operation.SiteDiagnosed;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Events;
@@ -13,11 +14,13 @@ import io.siterecovery.failover.adapter.SignedRequests;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
+import io.siterecovery.failover.core.findings.FindingLists;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ResourceJson;
@@ -77,8 +80,26 @@ public final class ZoneEffects {
                 now);
     }
 
+    void announce(FindingLists.Change change, Instant now) {
+        Finding finding = change.finding();
+        publish(
+                finding.key(),
+                new FindingChanged(
+                        change.type(),
+                        finding.severity(),
+                        finding.reason(),
+                        Objects.requireNonNullElse(finding.since(), now),
+                        finding.subjects().stream()
+                                .map(subject -> subject.kind() + "/" + subject.id())
+                                .toList(),
+                        finding.count(),
+                        finding.message(),
+                        finding.action() == null ? null : finding.action().type(),
+                        now),
+                now);
+    }
+
     private void publish(SiteStatus site, Instant now) {
-        String tenant = ports.tenant().name();
         SiteDiagnosed record =
                 new SiteDiagnosed(
                         site.name(),
@@ -86,25 +107,30 @@ public final class ZoneEffects {
                         Objects.requireNonNullElse(site.since(), now),
                         Objects.requireNonNullElse(site.witnesses(), List.of()),
                         now);
+        publish(site.name(), record, now);
+    }
+
+    private void publish(String key, Record record, Instant now) {
+        String tenant = ports.tenant().name();
         EventHeaders headers =
                 new EventHeaders(
                         UUID.randomUUID().toString(),
-                        EventType.SITE_DIAGNOSED,
+                        EventType.of(record),
                         "/clusters/quorum",
-                        site.name(),
+                        key,
                         now,
                         tenant,
                         null,
                         null);
         ports.writer()
-                .publish(Topics.operations(tenant), site.name(), record, headers)
+                .publish(Topics.operations(tenant), key, record, headers)
                 .onFailure(
                         e ->
                                 LOG.atWarn()
                                         .addKeyValue("tenant", tenant)
-                                        .addKeyValue("site", site.name())
+                                        .addKeyValue("key", key)
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("failed to publish site status"));
+                                        .log("failed to publish a status change"));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.siterecovery.failover.zones;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -17,6 +18,8 @@ import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.diagnosis.RiskRecord;
 import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
+import io.siterecovery.failover.core.findings.DeploymentFindings;
+import io.siterecovery.failover.core.findings.FindingLists;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -29,6 +32,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
@@ -39,20 +43,22 @@ import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the sites of a deployment. Reports their status and the usage of limits, and fails over
- * from a lost site if the ProtectionZone enables automatic failover.
+ * Monitors the sites of a deployment. Reports their status, the findings and the usage of limits,
+ * and fails over from a lost site if the ProtectionZone enables automatic failover.
  */
 public final class Zones implements Capability {
 
@@ -61,6 +67,13 @@ public final class Zones implements Capability {
 
     /** Interval of the checks while a group is due, and has not failed over. */
     private static final Duration RECHECK = Duration.ofSeconds(5);
+
+    /**
+     * Findings read every group, so changes are collected for a time that grows with their number.
+     */
+    private static final Duration MIN_WINDOW = Duration.ofMillis(100);
+
+    private static final Duration WINDOW_PER_GROUP = Duration.ofMillis(10);
 
     private final TenantRuntime runtime;
     private final Tenant tenant;
@@ -78,6 +91,12 @@ public final class Zones implements Capability {
     private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
     private boolean dirty;
     private boolean awaitsView;
+    private boolean collecting;
+    private Instant reportDue = Instant.MIN;
+    private Consumer<ProtectionZoneStatus> listener = _ -> {};
+
+    /** The findings that events have announced; null until this instance has written a status. */
+    private @Nullable List<Finding> announced;
 
     public Zones(DeploymentServices services) {
         this.runtime = services.runtime();
@@ -104,8 +123,26 @@ public final class Zones implements Capability {
                         services, () -> delay(tenant.zone()), this::evaluate, this::startFailover);
     }
 
+    /** The listener gets each status, even if it cannot be stored. */
+    public void onStatus(Consumer<ProtectionZoneStatus> next) {
+        listener = next;
+    }
+
     @Override
     public void changed(ChangeBatch batch) {
+        if (!collecting
+                && batch.changes().stream().anyMatch(Zones::mayChangeFindings)
+                && !zones().isEmpty()) {
+            collecting = true;
+            runtime.executor()
+                    .after(
+                            MIN_WINDOW.plus(WINDOW_PER_GROUP.multipliedBy(views.groups().size())),
+                            () -> {
+                                collecting = false;
+                                reportDue = Instant.MIN;
+                                sites.enqueue();
+                            });
+        }
         if (awaitsView && batch.changes().contains(new Change.HeartbeatsReceived())) {
             sites.enqueue();
         }
@@ -118,6 +155,19 @@ public final class Zones implements Capability {
                 batch.groups().forEach(responses::enqueue);
             }
         }
+    }
+
+    /** The state of VMs and disks reaches the findings through the statuses of their groups. */
+    private static boolean mayChangeFindings(Change change) {
+        return switch (change) {
+            case Change.HeartbeatsReceived _, Change.Running _ -> false;
+            case Change.Machines(_, var vms) -> !vms.isEmpty();
+            default -> true;
+        };
+    }
+
+    private Map<String, ClusterFact> zones() {
+        return view.list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace());
     }
 
     private void enqueueSites() {
@@ -133,7 +183,9 @@ public final class Zones implements Capability {
         plans.close();
     }
 
-    /** Checks both sites every few seconds. Writes only if a site's status has changed. */
+    /**
+     * Checks both sites every few seconds. Writes the status when it has changed, and to renew it.
+     */
     private Optional<Instant> diagnose() {
         Instant now = runtime.now();
         view.kafkaOutage(kafka.outage().map(o -> new Outage.Kafka(o.reason(), o.ended())));
@@ -144,16 +196,19 @@ public final class Zones implements Capability {
         Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
         Optional<Instant> later = deferUnconfirmed(diagnoses, now);
         boolean due = dirty || !diagnoses.equals(last);
-        // The status is written when the quorum cluster is reachable again.
-        if (due && !views.isQuorumUnreachable()) {
+        if (due || !now.isBefore(reportDue)) {
             dirty = false;
             last = diagnoses;
+            reportDue = now.plus(ProtectionZoneStatus.REPORT_INTERVAL);
             try {
                 reportAll(diagnoses, now);
             } catch (RuntimeException e) {
                 dirty = true;
                 throw e;
             }
+        }
+        if (due && tenant.isAutomatic() && !views.isQuorumUnreachable()) {
+            views.groups().forEach(responses::enqueue);
         }
         // Heartbeats do not trigger a reconcile, so only polling notices agents that resume
         // reporting.
@@ -195,15 +250,10 @@ public final class Zones implements Capability {
     }
 
     private void reportAll(Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {
-        for (var entry :
-                view.list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace())
-                        .entrySet()) {
+        for (var entry : zones().entrySet()) {
             if (entry.getValue() instanceof CustomResourceFact zone) {
                 report(entry.getKey(), zone, diagnoses, now);
             }
-        }
-        if (tenant.isAutomatic()) {
-            views.groups().forEach(responses::enqueue);
         }
     }
 
@@ -238,10 +288,28 @@ public final class Zones implements Capability {
                         tenant.name(),
                         zone.meta().generation(),
                         now);
-        if (next.equals(before)) {
+        List<Finding> findings =
+                DeploymentFindings.of(
+                        new DeploymentObserver(tenant, view, views)
+                                .observe(zone, next.withFindings(before.findings(), null), now));
+        next = next.withFindings(findings, before.reportedAt());
+        listener.accept(next);
+        Instant renewal =
+                before.reportedAt() == null
+                        ? now
+                        : before.reportedAt().plus(ProtectionZoneStatus.REPORT_INTERVAL);
+        if (next.equals(before) && now.isBefore(renewal)) {
+            reportDue = Collections.min(List.of(reportDue, renewal));
             return;
         }
-        await(effects.writeStatus(zone, name, next));
+        // The status is written when the quorum cluster is reachable again.
+        if (views.isQuorumUnreachable()) {
+            return;
+        }
+        await(effects.writeStatus(zone, name, next.withFindings(findings, now)));
+        FindingLists.changes(announced == null ? before.findings() : announced, findings)
+                .forEach(change -> effects.announce(change, now));
+        announced = findings;
         for (SiteStatus site : ZoneReport.changedSites(before, next)) {
             LOG.atInfo()
                     .addKeyValue("tenant", runtime.tenant())

@@ -13,7 +13,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
 import io.siterecovery.failover.core.group.model.FailoverDurations;
@@ -149,7 +149,7 @@ class DefinitionOrderTest {
                 List.of(site),
                 new Replication(List.of(), List.of()),
                 DrbdTaints.NONE,
-                Findings.NONE,
+                SyncResult.NONE,
                 FailoverDurations.NONE,
                 DeploymentRestrictions.NONE,
                 List.of());

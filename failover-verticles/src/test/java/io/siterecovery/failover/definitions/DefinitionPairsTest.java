@@ -16,7 +16,7 @@ import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -219,7 +219,7 @@ class DefinitionPairsTest {
                                 view,
                                 SampleTenant.between("east", "west"),
                                 _ -> Optional.empty(),
-                                _ -> Findings.NONE)
+                                _ -> SyncResult.NONE)
                         .observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
         return DefinitionPairs.of(view, observed, WAY).stream().flatMap(List::stream).toList();
     }

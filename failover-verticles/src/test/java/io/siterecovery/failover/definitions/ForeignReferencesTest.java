@@ -20,8 +20,8 @@ import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -153,9 +153,9 @@ class ForeignReferencesTest {
         east.create(NETWORK, lan());
         assertThat(networks.check(seen(), WAY, List.of()).recheckAt()).isEmpty();
         vm(List.of(), need(NETWORK, "shop", "own"), need(NETWORK, "infra", "lan"));
-        List<Finding> missing = networks.check(seen(), WAY, List.of()).missing();
-        assertThat(missing).allMatch(Finding::prevents);
-        assertThat(missing.stream().map(Findings::described))
+        List<SyncProblem> missing = networks.check(seen(), WAY, List.of()).missing();
+        assertThat(missing).allMatch(SyncProblem::prevents);
+        assertThat(missing.stream().map(SyncResult::described))
                 .containsExactly(
                         "NetworkAttachmentDefinition lan does not exist in namespace infra on west,"
                                 + " and networks in other namespaces are not synced. Ask an"
@@ -179,7 +179,7 @@ class ForeignReferencesTest {
         assertThat(networks.check(seen(), WAY, List.of()).missing())
                 .singleElement()
                 .matches(finding -> !finding.prevents())
-                .extracting(Findings::described)
+                .extracting(SyncResult::described)
                 .asString()
                 .contains("lan does not exist in namespace infra on the active site east");
     }
@@ -206,7 +206,7 @@ class ForeignReferencesTest {
                         view,
                         SampleTenant.between("east", "west"),
                         _ -> Optional.empty(),
-                        _ -> Findings.NONE)
+                        _ -> SyncResult.NONE)
                 .observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
     }
 

@@ -17,7 +17,7 @@ import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -174,7 +174,7 @@ class NamespaceLimitsTest {
                                 view,
                                 SampleTenant.between("east", "west"),
                                 _ -> Optional.empty(),
-                                _ -> Findings.NONE)
+                                _ -> SyncResult.NONE)
                         .observe(GROUP, "us", Instant.EPOCH.plus(after));
         Usage usage = Usage.UNREAD.withQuotas(Map.of("shop", limits.remaining(observed, WAY.to())));
         return new GroupFit(observed)

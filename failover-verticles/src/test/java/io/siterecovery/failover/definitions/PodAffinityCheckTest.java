@@ -16,7 +16,7 @@ import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -92,7 +92,7 @@ class PodAffinityCheckTest {
                                 view,
                                 SampleTenant.between("east", "west"),
                                 _ -> Optional.empty(),
-                                _ -> Findings.NONE)
+                                _ -> SyncResult.NONE)
                         .observe(GROUP, "us", Instant.EPOCH.plus(Duration.ofSeconds(second))),
                 WAY);
     }

@@ -8,8 +8,8 @@ import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.ResourceKind;
@@ -143,7 +143,7 @@ class SyncCacheTest {
     void changes_by_the_other_cluster_to_a_written_copy_are_reported() {
         DefinitionPair vm = pair("here-2", "there-1");
         memory.recordWrite(vm, "there-2", NOW);
-        Finding adapted = new Finding.Adapted(vm.id(), List.of("/spec/x"));
+        SyncProblem adapted = new SyncProblem.Adapted(vm.id(), List.of("/spec/x"));
         memory.recordResult(vm, new Stamp("there-2"), Optional.of(adapted));
         assertThat(memory.needsPass(rewritten("there", "there-2"))).isTrue();
         assertThat(memory.findings(List.of(List.of(pair("here-2", "there-2")))).findings())
@@ -173,7 +173,7 @@ class SyncCacheTest {
         assertThat(memory.isReverted(pair("here-3", "there-1"), now))
                 .as("something new to say")
                 .isFalse();
-        Finding adapted = new Finding.Adapted(vm.id(), List.of("/spec/x"));
+        SyncProblem adapted = new SyncProblem.Adapted(vm.id(), List.of("/spec/x"));
         memory.backOff(vm, adapted, now);
         assertThat(memory.findings(List.of(List.of(vm))).findings()).containsExactly(adapted);
         Instant later = now.plus(SyncCache.REVERT_BACKOFF);
@@ -214,7 +214,7 @@ class SyncCacheTest {
         return !memory.open(List.of(PAIR), now).isEmpty();
     }
 
-    private Findings findings() {
+    private SyncResult findings() {
         return memory.findings(List.of(List.of(PAIR)));
     }
 }

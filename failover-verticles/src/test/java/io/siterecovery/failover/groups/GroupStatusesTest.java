@@ -16,7 +16,7 @@ import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -237,7 +237,7 @@ class GroupStatusesTest {
                         });
         return new GroupStatuses(
                 new TenantRuntime(ports, time, new Random(1)),
-                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> Findings.NONE),
+                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> SyncResult.NONE),
                 new GroupEffects(
                         ports,
                         view,

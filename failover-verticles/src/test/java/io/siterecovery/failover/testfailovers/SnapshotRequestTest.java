@@ -12,7 +12,7 @@ import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.failover.view.GroupViews;
@@ -62,7 +62,7 @@ class SnapshotRequestTest {
                                     view,
                                     SampleTenant.between("east", "west"),
                                     _ -> Optional.empty(),
-                                    _ -> Findings.NONE)),
+                                    _ -> SyncResult.NONE)),
                     () -> now);
     private long offset;
 

@@ -10,7 +10,7 @@ import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.GroupPolicy;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
@@ -58,7 +58,7 @@ class CopyOriginsTest {
                     view,
                     SampleTenant.between("east", "west"),
                     _ -> Optional.empty(),
-                    _ -> Findings.NONE);
+                    _ -> SyncResult.NONE);
 
     @BeforeEach
     void sitesAreListed() {

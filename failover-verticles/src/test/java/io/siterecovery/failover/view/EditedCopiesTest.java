@@ -9,7 +9,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
@@ -163,7 +163,7 @@ class EditedCopiesTest {
                 view,
                 SampleTenant.between("east", "west"),
                 _ -> Optional.empty(),
-                _ -> Findings.NONE);
+                _ -> SyncResult.NONE);
     }
 
     private void reachable(String site, boolean reachable) {

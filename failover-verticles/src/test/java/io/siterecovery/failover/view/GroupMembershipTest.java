@@ -8,7 +8,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -92,6 +92,6 @@ class GroupMembershipTest {
                 view,
                 SampleTenant.between("east", "west"),
                 _ -> Optional.empty(),
-                _ -> Findings.NONE);
+                _ -> SyncResult.NONE);
     }
 }

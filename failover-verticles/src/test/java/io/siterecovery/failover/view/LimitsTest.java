@@ -11,7 +11,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -43,7 +43,7 @@ class LimitsTest {
 
     private final TenantView view = new TenantView(_ -> {});
     private final GroupViews views =
-            new GroupViews(view, tenant(), _ -> Optional.empty(), _ -> Findings.NONE);
+            new GroupViews(view, tenant(), _ -> Optional.empty(), _ -> SyncResult.NONE);
 
     @Test
     void a_group_that_is_held_gains_vms_only_while_there_is_room() {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.view.facts.TenantView;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class MissingGroupTest {
                     view,
                     SampleTenant.between(SOURCE.name(), TARGET.name()),
                     _ -> Optional.empty(),
-                    _ -> Findings.NONE);
+                    _ -> SyncResult.NONE);
 
     @Test
     void a_site_that_is_confirmed_unreachable_is_not_waited_for() {

@@ -8,7 +8,7 @@ import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -95,7 +95,7 @@ class LimitUsageTest {
         return new LimitUsage(
                 new TenantRuntime(ports, time, new Random(1)),
                 tenant,
-                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> Findings.NONE),
+                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> SyncResult.NONE),
                 writer,
                 () -> {},
                 () -> freed++);

@@ -21,6 +21,9 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +66,10 @@ public final class ApiServer {
     private final URI address;
     private final Proxy proxy;
     private final Transport transport;
+
+    /** The Date header of the last response. */
+    private volatile @Nullable String date;
+
     private final Duration timeout;
 
     /**
@@ -270,8 +277,18 @@ public final class ApiServer {
                 .readTree(body);
     }
 
+    /** The server's time at its last response, or else ours. */
+    public Instant now() {
+        try {
+            return DateTimeFormatter.RFC_1123_DATE_TIME.parse(String.valueOf(date), Instant::from);
+        } catch (DateTimeParseException absent) {
+            return Instant.now();
+        }
+    }
+
     private InputStream answer(HttpResponse<InputStream> response, String path) throws IOException {
         int code = response.code();
+        date = response.header("Date");
         if (code < 300) {
             return response.body();
         }

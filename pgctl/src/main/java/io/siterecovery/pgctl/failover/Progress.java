@@ -98,15 +98,8 @@ public final class Progress {
 
     /** The commands can change if nodes fail or return while the operator is running them. */
     private void askForCommands(FailoverStatus status) {
-        List<String> commands =
-                OperatorCommands.in(List.of(Objects.requireNonNullElse(status.message(), "")))
-                        .lines();
-        once(
-                "operator " + commands,
-                () -> {
-                    terminal.warning(OperatorCommands.HEADING);
-                    commands.forEach(line -> terminal.println("  " + line));
-                });
+        OperatorCommands commands = OperatorCommands.of(status);
+        once("operator " + commands.lines(), () -> commands.print(terminal));
     }
 
     private void stopping(FailoverStatus status, int reached) {

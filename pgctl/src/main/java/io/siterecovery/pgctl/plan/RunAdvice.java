@@ -1,28 +1,20 @@
 package io.siterecovery.pgctl.plan;
 
+import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
-import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.pgctl.failover.Outcome;
-import io.siterecovery.pgctl.output.KubectlCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** What the status of a run means for a user of pgctl: the exit code, and the next commands. */
 public final class RunAdvice {
-
-    /** The control plane decides which answers apply, and ends its message with them. */
-    private static final Pattern REQUEST =
-            Pattern.compile(
-                    "\\. Create a RecoveryDecision with step: ([-a-z0-9./]+), attempt: \\d+ and action: ([A-Za-z ]+)$");
 
     public static Outcome outcome(RecoveryRunSpec spec, RecoveryRunStatus status) {
         if (status.state() == null) {
@@ -47,33 +39,22 @@ public final class RunAdvice {
             return List.of();
         }
         List<String> commands = new ArrayList<>();
-        Matcher request = REQUEST.matcher(String.valueOf(status.message()));
-        if (request.find()) {
-            boolean several =
-                    Objects.requireNonNullElse(status.steps(), List.<Step>of()).stream()
-                                    .filter(Step::awaitsDecision)
-                                    .count()
-                            > 1;
-            for (String action : request.group(2).toLowerCase(Locale.ROOT).split(" or ", -1)) {
+        List<RecoveryRunStatus.Awaited> awaited =
+                Objects.requireNonNullElse(status.awaited(), List.of());
+        if (!awaited.isEmpty()) {
+            String step = awaited.size() > 1 ? " --step " + awaited.getFirst().step() : "";
+            for (RecoveryDecisionSpec.Action action : awaited.getFirst().actions()) {
                 commands.add(
                         command.apply(
-                                action,
-                                (several ? " --step " + request.group(1) : "")
-                                        + (action.equals("skip") ? " --reason TEXT" : "")));
+                                action.toString().toLowerCase(Locale.ROOT),
+                                step
+                                        + (action == RecoveryDecisionSpec.Action.SKIP
+                                                ? " --reason TEXT"
+                                                : "")));
             }
         }
         commands.add(command.apply("cancel", ""));
         return commands;
-    }
-
-    /** Rewrites a message that advises users of kubectl. */
-    public static String forPgctl(String message) {
-        return REQUEST.matcher(KubectlCommands.toPgctl(message))
-                .replaceFirst("")
-                .replaceFirst("^spec\\.(action|reason): ", "")
-                .replace("Create a decision with one", "Add --reason")
-                .replace("create a run with type: emergency", "add --emergency")
-                .replace("the causes in status.steps", "the causes above");
     }
 
     /** The measured recovery time against the objective; empty if the run did not measure it. */

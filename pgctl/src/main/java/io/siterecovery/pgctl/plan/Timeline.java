@@ -116,7 +116,7 @@ public final class Timeline {
                                 ? Objects.requireNonNull(status.startedAt())
                                 : latest);
         Instant ended = endOf(step).orElse(began);
-        String outcome = RunAdvice.forPgctl(String.valueOf(step.message()));
+        String outcome = String.valueOf(step.message());
         return Optional.ofNullable(
                 switch (step.state()) {
                     case PENDING -> null;
@@ -237,9 +237,7 @@ public final class Timeline {
                         .map(Step::name)
                         .toList();
         String doing =
-                RunAdvice.forPgctl(
-                        Objects.requireNonNullElse(
-                                status.message(), "waiting for the control plane"));
+                (status.message() == null ? "waiting for the control plane" : status.described());
         return active.isEmpty()
                 ? doing
                 : "%s (%s)"

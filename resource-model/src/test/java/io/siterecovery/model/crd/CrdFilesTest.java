@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.siterecovery.model.ConditionType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,5 +105,23 @@ class CrdFilesTest {
             }
         }
         return files;
+    }
+
+    /** The build of Site Manager turns this file into TypeScript. */
+    @Test
+    void the_table_of_conditions_is_up_to_date() throws IOException {
+        Path file = Path.of("conditions.json");
+        String generated =
+                Stream.of(ConditionType.values())
+                        .map(ConditionType::type)
+                        .map(
+                                type ->
+                                        "  \"%s\": {\"fault\": %s}"
+                                                .formatted(type, ConditionType.isFault(type)))
+                        .collect(Collectors.joining(",\n", "{\n", "\n}\n"));
+        if (Boolean.getBoolean("crds.write")) {
+            Files.writeString(file, generated);
+        }
+        assertThat(file).as("regenerate it with: %s", REGENERATE).hasContent(generated);
     }
 }

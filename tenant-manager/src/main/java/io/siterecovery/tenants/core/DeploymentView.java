@@ -60,6 +60,13 @@ public final class DeploymentView {
             view.put("cordoned", cordoned.asText());
         }
         ofSpec(zone.path("spec"), view);
+        if (status.has("reportedAt")) {
+            view.set("reportedAt", status.get("reportedAt"));
+        }
+        status.path("findings")
+                .valueStream()
+                .findFirst()
+                .ifPresent(worst -> view.set("worstFinding", worst));
         view.set("sites", status.path("sites").isArray() ? status.path("sites") : view.arrayNode());
         view.set(
                 "conditions",

@@ -125,7 +125,8 @@ public final class ZoneProgress {
                         conditions,
                         before.namespaces(),
                         before.verdicts())
-                .risking(before.dataAtRisk());
+                .risking(before.dataAtRisk())
+                .withFindings(before.findings(), before.reportedAt());
     }
 
     /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
+import io.siterecovery.model.UserText;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -390,6 +391,17 @@ public final class DeploymentReconciler {
                 (one, other) -> one.isBefore(other) ? one : other);
     }
 
+    private static String passedMessage(Map<Role, List<Finding>> findings) {
+        long warnings =
+                findings.values().stream()
+                        .flatMap(List::stream)
+                        .filter(one -> one.outcome() != Preflight.Outcome.OK)
+                        .count();
+        return warnings == 0
+                ? "both clusters passed all checks"
+                : "no check failed, but the preflight has " + UserText.count(warnings, "warning");
+    }
+
     /** Runs the preflight and reports its result in the zone; returns whether it passed. */
     private boolean check(
             String deployment, JsonNode zone, TenantPolicy terms, Optional<String> refusal) {
@@ -423,9 +435,7 @@ public final class DeploymentReconciler {
                                 ZoneProgress.PREFLIGHT,
                                 passed,
                                 passed ? "Passed" : "Findings",
-                                passed
-                                        ? "both clusters passed all checks"
-                                        : String.join(". ", faults))));
+                                passed ? passedMessage(findings) : String.join(". ", faults))));
         return passed;
     }
 

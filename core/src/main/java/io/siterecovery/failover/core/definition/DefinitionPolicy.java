@@ -47,7 +47,7 @@ public final class DefinitionPolicy {
         record Superseded() implements Step {}
 
         /** Report the finding and change nothing. */
-        record Report(Finding finding) implements Step {}
+        record Report(SyncProblem finding) implements Step {}
 
         record Create(ObjectNode copy) implements Step {}
 
@@ -156,9 +156,9 @@ public final class DefinitionPolicy {
         if (source.isEmpty()) {
             return new Step.Report(
                     found.isEmpty()
-                            ? new Finding.Missing(
+                            ? new SyncProblem.Missing(
                                     id, "does not exist on " + direction.from(), prevents)
-                            : new Finding.Orphaned(
+                            : new SyncProblem.Orphaned(
                                     id,
                                     "was deleted on %s; the copy on %s is kept"
                                             .formatted(direction.from(), direction.to())));
@@ -172,7 +172,7 @@ public final class DefinitionPolicy {
             return found.isPresent()
                     ? new Step.Nothing()
                     : new Step.Report(
-                            new Finding.Missing(id, "is not synced: " + unusable, prevents));
+                            new SyncProblem.Missing(id, "is not synced: " + unusable, prevents));
         }
         boolean isOurs =
                 found.map(object -> new Overwrite(id.kind(), source.get(), object).isAdapted())
@@ -181,7 +181,7 @@ public final class DefinitionPolicy {
         if (refusal.isPresent()) {
             return isOurs
                     ? new Step.Report(
-                            new Finding.Missing(
+                            new SyncProblem.Missing(
                                     id,
                                     "is not synced: " + refusal.get(),
                                     prevents && found.isEmpty()))
@@ -196,7 +196,7 @@ public final class DefinitionPolicy {
             // If the PersistentVolumeClaim were copied now, the other site might bind it to a new
             // and empty volume.
             String why = "is not synced until it is bound on " + direction.from();
-            return new Step.Report(new Finding.Missing(id, why, prevents));
+            return new Step.Report(new SyncProblem.Missing(id, why, prevents));
         }
         // A PVC that is being deleted is still synced, because its VM writes to it until it stops.
         if (isClaim(id)
@@ -204,7 +204,7 @@ public final class DefinitionPolicy {
                 && found.map(DefinitionPolicy::volumeOf)
                         .filter(volumeOf(source.get())::equals)
                         .isPresent()) {
-            return new Step.Report(new Finding.Orphaned(id, howToKeep(source.get())));
+            return new Step.Report(new SyncProblem.Orphaned(id, howToKeep(source.get())));
         }
         if (found.isEmpty()) {
             return new Step.Create(marked(id, wanted, source.get()));
@@ -241,12 +241,12 @@ public final class DefinitionPolicy {
         boolean prevents = !pair.optional();
         if (isDeleting(found)) {
             return new Step.Report(
-                    new Finding.Missing(id, "is being deleted on " + direction.to(), prevents));
+                    new SyncProblem.Missing(id, "is being deleted on " + direction.to(), prevents));
         }
         Optional<FencingToken> marked = FencingToken.parse(annotation(found, ApiGroups.CLAIM));
         if (marked.filter(c -> !c.sameGroup(claim)).isPresent()) {
             String whose = "it belongs to protection group " + marked.get().group();
-            return new Step.Report(new Finding.Conflict(id, List.of(whose), prevents));
+            return new Step.Report(new SyncProblem.Conflict(id, List.of(whose), prevents));
         }
         if (marked.filter(c -> c.isHigherThan(claim)).isPresent()) {
             return new Step.Superseded();
@@ -280,11 +280,11 @@ public final class DefinitionPolicy {
                         .isPresent();
         if (unusable.isEmpty() && (asMade || bySite.areNoted())) {
             if (lacksDisks(id, wanted, form)) {
-                return new Step.Report(new Finding.ChangedBack(id, differences, true));
+                return new Step.Report(new SyncProblem.ChangedBack(id, differences, true));
             }
             return bySite.toNote()
                     .<Step>map(note -> new Step.Update(note, differences, false))
-                    .orElseGet(() -> new Step.Report(new Finding.Adapted(id, differences)));
+                    .orElseGet(() -> new Step.Report(new SyncProblem.Adapted(id, differences)));
         }
         if (isClaim(id)
                 && !volumeOf(found).isEmpty()
@@ -296,16 +296,16 @@ public final class DefinitionPolicy {
         Verdict verdict = overwrite.verdict(observed);
         if (verdict == Verdict.FOREIGN || otherData) {
             boolean unfit = otherData || lacksDisks(id, wanted, form) || unusable.isPresent();
-            return new Step.Report(new Finding.Conflict(id, differences, unfit));
+            return new Step.Report(new SyncProblem.Conflict(id, differences, unfit));
         }
         if (verdict == Verdict.BOTH_EDITED && (correctsDrift || !overwrite.isCopy())) {
-            return new Step.Report(new Finding.Contested(id, differences));
+            return new Step.Report(new SyncProblem.Contested(id, differences));
         }
         if (!correctsDrift) {
-            return new Step.Report(new Finding.Drifted(id, differences));
+            return new Step.Report(new SyncProblem.Drifted(id, differences));
         }
         if (verdict == Verdict.UNSYNCED_EDIT) {
-            return new Step.Report(new Finding.UnsyncedEdit(id, direction, differences));
+            return new Step.Report(new SyncProblem.UnsyncedEdit(id, direction, differences));
         }
         ObjectNode patch = Difference.patch(wanted, form);
         if (ImmutableFields.isLost(id.kind(), found)
@@ -331,9 +331,10 @@ public final class DefinitionPolicy {
     }
 
     /** The finding for an object that another tool at the other site changes back each time. */
-    public Finding changedBack(ObjectRef id, JsonNode source, JsonNode found, Step.Update update) {
+    public SyncProblem changedBack(
+            ObjectRef id, JsonNode source, JsonNode found, Step.Update update) {
         JsonNode wanted = DefinitionCopy.of(id.kind(), source, adaptation);
-        return new Finding.ChangedBack(id, update.differences(), lacksDisks(id, wanted, found));
+        return new SyncProblem.ChangedBack(id, update.differences(), lacksDisks(id, wanted, found));
     }
 
     /**
@@ -377,7 +378,8 @@ public final class DefinitionPolicy {
         }
         return holdup.isEmpty()
                 ? new Step.Recreate(found.at("/metadata/resourceVersion").asText(), differences)
-                : new Step.Report(new Finding.Missing(id, leads + "; " + holdup, !pair.optional()));
+                : new Step.Report(
+                        new SyncProblem.Missing(id, leads + "; " + holdup, !pair.optional()));
     }
 
     /**
@@ -416,7 +418,7 @@ public final class DefinitionPolicy {
                             .formatted(
                                     String.join(", ", differences),
                                     OutdatedDisks.howToReplace(direction.to(), found));
-            return new Step.Report(new Finding.Refused(id, why, prevents));
+            return new Step.Report(new SyncProblem.Refused(id, why, prevents));
         }
         return new Step.Recreate(found.at("/metadata/resourceVersion").asText(), differences);
     }

@@ -57,7 +57,7 @@ record OutdatedDisks(Direction direction, boolean correctsDrift) {
                                         ? "the group's driftPolicy is Report"
                                         : "it may be the only copy of that state",
                                 Commands.unlabelStatePvc(id.name(), id.namespace()));
-        return new Step.Report(new Finding.Missing(id, why, true));
+        return new Step.Report(new SyncProblem.Missing(id, why, true));
     }
 
     /**

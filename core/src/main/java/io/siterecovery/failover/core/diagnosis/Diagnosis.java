@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  *     server is reachable; empty if it can. Until then no VM is started or stopped there
  * @param outage why the site cannot be observed, if the cause is not at the site
  * @param warnings risks that do not affect the status
+ * @param checking the site has just stopped answering, so DRBD may not have noticed its loss.
+ *     Decisions use {@code health} as it is, but users are not told that VMs still run
  */
 public record Diagnosis(
         ClusterId site,
@@ -38,8 +40,12 @@ public record Diagnosis(
         List<String> healthChecks,
         String readError,
         Optional<Outage> outage,
-        List<String> warnings) {
+        List<String> warnings,
+        boolean checking) {
     public static final Duration TO_CONFIRM = Duration.ofSeconds(3);
+
+    /** With its default timeouts, DRBD reports a dead peer as connected for about half as long. */
+    private static final Duration TO_NOTICE = Duration.ofSeconds(20);
 
     public Diagnosis {
         healthChecks = List.copyOf(healthChecks);
@@ -64,7 +70,8 @@ public record Diagnosis(
                 healthChecks,
                 readError,
                 outage,
-                List.of());
+                List.of(),
+                false);
     }
 
     public Diagnosis(
@@ -115,7 +122,17 @@ public record Diagnosis(
                 healthChecks(checks, agentsReporting, outage),
                 checks.api().readError(),
                 outage,
-                DrbdVersions.warning(checks.modules().versions()).stream().toList());
+                DrbdVersions.warning(checks.modules().versions()).stream().toList(),
+                outage.isEmpty()
+                        && apparent != SiteHealth.SITE_DOWN
+                        && hasJustGoneSilent(checks, now));
+    }
+
+    private static boolean hasJustGoneSilent(HealthChecks checks, Instant now) {
+        Instant since = checks.api().since();
+        return !checks.api().reachable()
+                && now.isBefore(since.plus(TO_NOTICE))
+                && checks.agents().filter(since.plus(TO_CONFIRM)::isBefore).isEmpty();
     }
 
     /**
@@ -257,7 +274,16 @@ public record Diagnosis(
     public Diagnosis withWarning(String warning) {
         List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
         return new Diagnosis(
-                site, health, confirmed, since, reportedFrom, healthChecks, readError, outage, all);
+                site,
+                health,
+                confirmed,
+                since,
+                reportedFrom,
+                healthChecks,
+                readError,
+                outage,
+                all,
+                checking);
     }
 
     /** Whether the site is confirmed to be down. */

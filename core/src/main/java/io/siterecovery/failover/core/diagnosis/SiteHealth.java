@@ -25,7 +25,7 @@ public enum SiteHealth {
     }
 
     /** A value that this release does not know is {@link #UNKNOWN}. */
-    static SiteHealth parse(String value) {
+    public static SiteHealth parse(String value) {
         return Arrays.stream(values())
                 .filter(v -> v.value.equals(value))
                 .findFirst()
@@ -38,7 +38,7 @@ public enum SiteHealth {
     }
 
     /** For example "cluster1 is down". */
-    String describe(String site) {
+    public String describe(String site) {
         return sentence.formatted(site);
     }
 }

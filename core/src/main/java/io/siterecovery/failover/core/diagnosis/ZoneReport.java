@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.diagnosis;
 import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ZoneConditions;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  */
 public final class ZoneReport {
 
-    static final String CONDITION = "SitesHealthy";
+    static final String CONDITION = ConditionType.SITES_HEALTHY.type();
     static final String NAMESPACES_RELEASED = "NamespacesGivenBack";
 
     /** The new status; equal to the present one if nothing has changed. */
@@ -156,7 +157,7 @@ public final class ZoneReport {
         return switch (outage) {
             case Outage.Credential _ -> "Rejected";
             case Outage.Kafka kafka ->
-                    kafka.ended() ? "AgentsReconnecting" : ZoneConditions.UNREACHABLE;
+                    kafka.ended() ? ZoneConditions.RECONNECTING : ZoneConditions.UNREACHABLE;
         };
     }
 
@@ -201,10 +202,15 @@ public final class ZoneReport {
         return Optional.of(
                 new SiteStatus(
                         site.name(),
-                        now.health().value(),
+                        verdict(now),
                         since,
                         now.healthChecks(),
-                        now.warnings().isEmpty() ? null : now.warnings()));
+                        now.warnings().isEmpty() ? null : now.warnings(),
+                        now.checking() ? true : null));
+    }
+
+    private static String verdict(Diagnosis diagnosis) {
+        return (diagnosis.checking() ? SiteHealth.UNKNOWN : diagnosis.health()).value();
     }
 
     /**
@@ -216,7 +222,7 @@ public final class ZoneReport {
         if (before == null) {
             return current.since();
         }
-        if (previous.verdict().equals(current.health().value())) {
+        if (previous.verdict().equals(verdict(current))) {
             return before;
         }
         return current.since().isAfter(before) ? current.since() : now;

@@ -20,6 +20,8 @@ import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.proof.DrbdCommands;
+import io.siterecovery.failover.core.refusal.ManualAction;
+import io.siterecovery.failover.core.refusal.SuspendedIo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +86,26 @@ public final class BlockingReason {
             }
             case AwaitingOperator s -> besidesCommands(s, observed, deployment);
             case Closing _, Granting _, RemovingTaints _ -> "";
+        };
+    }
+
+    /** The commands that keep VMs from stopping or starting until an administrator runs them. */
+    public static List<String> commands(Active state, Observation observed) {
+        return switch (state) {
+            case StoppingVms s ->
+                    PendingCommands.frozenSource(s.plan(), StepScope.of(s, observed))
+                            .filter(SuspendedIo::emergency)
+                            .flatMap(SuspendedIo::release)
+                            .map(ManualAction::commands)
+                            .orElse(List.of());
+            case StartingVms s -> DrbdCommands.texts(PendingCommands.toStart(s, observed).manual());
+            case Closing _,
+                    Proving _,
+                    AwaitingOperator _,
+                    Granting _,
+                    RemovingTaints _,
+                    RollingBack _ ->
+                    List.of();
         };
     }
 

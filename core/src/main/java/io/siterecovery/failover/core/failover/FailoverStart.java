@@ -48,6 +48,7 @@ final class FailoverStart {
                                 plan.target(),
                                 observed.taints().described(),
                                 affected.described(plan.group().namespace()),
+                                affected.listed(plan.group().namespace()),
                                 affected.unlessForced(true).isEmpty());
                 boolean mayOpen =
                         observed.taints().causeGone()

@@ -7,12 +7,7 @@ import io.siterecovery.model.ApiGroups;
 import java.util.Collection;
 import java.util.Optional;
 
-/**
- * Composes every command line that a message asks a user to run.
- *
- * <p>pgctl recognizes the "run on" prefix, the Failover manifests and the cancel patch, and prints
- * its own commands in their place. Change them together.
- */
+/** Composes every command line that a message asks a user to run. */
 public final class Commands {
 
     public static final String LIST_GROUPS = "kubectl get pg -A";
@@ -111,33 +106,18 @@ public final class Commands {
                                         .orElse("")));
     }
 
-    /** Starts an emergency failover from the target cluster. Includes where to run it. */
     public static String runEmergency(GroupId group, ClusterId target) {
-        return runOn(target, emergency(group.namespace(), group, "", target, ""));
+        return "run: pgctl failover %s --to %s --emergency".formatted(named(group), target);
     }
 
-    /** Like {@link #runEmergency}, with {@code force: true}. */
     public static String runForcedEmergency(GroupId group, ClusterId target) {
-        return runOn(target, emergency(group.namespace(), group, "", target, ",\"force\":true"));
+        return runEmergency(group, target) + " --force";
     }
 
-    /** Like {@link #runEmergency}, from the quorum cluster. */
-    public static String runEmergencyOnQuorumCluster(
-            GroupId group, ClusterId target, String deployment) {
-        String namespace = "\"protectionGroupNamespace\":\"%s\",".formatted(group.namespace());
-        return runOnQuorumCluster(emergency("dr-" + deployment, group, namespace, target, ""));
-    }
-
-    /** Cancels a Failover on the cluster where the user created it. Includes where to run it. */
+    /** Cancels a Failover in the namespace in which the user created it. */
     public static String runCancel(HistoryEntry failover) {
         String[] origin = failover.origin().split("/", 2);
-        String command =
-                patch(
-                        "failover %s -n %s".formatted(failover.name(), origin[origin.length - 1]),
-                        "{\"spec\":{\"cancel\":true}}");
-        return origin[0].equals("quorum")
-                ? runOnQuorumCluster(command)
-                : runOn(new ClusterId(origin[0]), command);
+        return "run: pgctl cancel %s -n %s".formatted(failover.name(), origin[origin.length - 1]);
     }
 
     /** The command that {@code pgctl status} and the runbook give for a lost site. */
@@ -230,20 +210,6 @@ public final class Commands {
 
     private static String patch(String object, String json) {
         return "kubectl patch " + object + " --type merge -p '" + json + "'";
-    }
-
-    private static String emergency(
-            String namespace,
-            GroupId group,
-            String groupNamespace,
-            ClusterId target,
-            String force) {
-        return """
-                echo '{"apiVersion":"siterecovery.trilio.io/v1alpha1","kind":"Failover",\
-                "metadata":{"generateName":"emergency-","namespace":"%s"},\
-                "spec":{"protectionGroup":"%s",%s\
-                "targetCluster":"%s","failoverType":"emergency"%s}}' | kubectl create -f -"""
-                .formatted(namespace, group.name(), groupNamespace, target, force);
     }
 
     private Commands() {}

@@ -143,7 +143,7 @@ public final class FailureMessages {
     public static String betweenSites(
             GroupId group, ClusterId source, ClusterId target, String deployment) {
         return awaitRollback(
-                source, Commands.runEmergencyOnQuorumCluster(group, target, deployment));
+                source, Commands.runEmergency(group, target) + " --deployment " + deployment);
     }
 
     static String awaitRollback(ClusterId source, String runEmergency) {

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 /**
  * The text of a refusal, in the order in which users need it. They may stop reading after any line.
  *
- * <p>pgctl and Site Manager parse the line markers {@code Next:} and {@code Seen:}.
- *
  * @param reason the condition reason
  * @param summary what happened and why
  * @param next what to do, ending with the command if there is one; may be empty

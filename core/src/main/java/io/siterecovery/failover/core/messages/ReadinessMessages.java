@@ -247,10 +247,7 @@ final class ReadinessMessages {
                 .details(details);
     }
 
-    /**
-     * The product documentation prescribes the first two lines. pgctl suggests {@code --force} if
-     * the text contains "force: true".
-     */
+    /** The product documentation prescribes the first two lines. */
     private static Message unsafeTaints(ReadinessCause.UnsafeTaints c) {
         return Message.of(
                 Reason.UNSAFE_TO_REMOVE_TAINTS,

@@ -121,7 +121,7 @@ final class RequestMessages {
                                 .map(Ownership.HistoryEntry::displayName)
                                 .orElse(c.lock().failover()))
                 .next(
-                        "wait for that Failover to finish, or cancel it with spec.cancel: true%s",
+                        "wait for that Failover to finish, or cancel it%s",
                         c.owner()
                                 .map(owner -> ". To do so, " + Commands.runCancel(owner))
                                 .orElse(""));

@@ -229,4 +229,10 @@ final class ActionSteps {
                                 Approvals.approvers(
                                         approval, Optional.ofNullable(draft.requestedBy)));
     }
+
+    Optional<String> instructions(Step step) {
+        return find(step)
+                .map(RecoveryPlanSpec.Step::approval)
+                .map(RecoveryPlanSpec.Approval::instructions);
+    }
 }

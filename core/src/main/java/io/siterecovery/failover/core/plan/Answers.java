@@ -10,6 +10,7 @@ import io.siterecovery.model.RecoveryRunStatus.Decision;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.UserText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -87,14 +88,36 @@ public final class Answers {
         return ACCEPTED;
     }
 
-    /** What the run needs for a step that awaits a decision. */
-    String request(Step step) {
+    /** Makes the run wait for a decision about a step. */
+    void request(String lead, Step step) {
         String what =
                 step.state() == StepState.WAITING
-                        ? "%s is waiting for %s".formatted(step.name(), approvers(step))
+                        ? "%s is waiting for %s%s"
+                                .formatted(
+                                        step.name(),
+                                        approvers(step),
+                                        actions.instructions(step)
+                                                .map(text -> " (" + UserText.line(text) + ")")
+                                                .orElse(""))
                         : "%s failed: %s".formatted(step.name(), step.message());
-        return "%s. Create a RecoveryDecision with step: %s, attempt: %d and action: %s"
-                .formatted(what, step.name(), step.attempt(), choices(step));
+        draft.ask(lead + what, step, choices(step));
+    }
+
+    /** The status of the run, with the decisions that it accepts now. */
+    RecoveryRunStatus status() {
+        draft.awaited =
+                draft.steps().stream()
+                        .filter(step -> step.awaitsDecision() && draft.failure == null)
+                        .map(
+                                step ->
+                                        new RecoveryRunStatus.Awaited(
+                                                step.name(),
+                                                step.attempt(),
+                                                allowed(step),
+                                                actions.approvers(step).orElse(null),
+                                                actions.instructions(step).orElse(null)))
+                        .toList();
+        return draft.status();
     }
 
     private Optional<String> objection(Answer answer) {
@@ -116,7 +139,7 @@ public final class Answers {
         }
         if (!allowed(step).contains(spec.action())) {
             return Optional.of(
-                    "spec.action: %s does not apply to this step now. Use %s"
+                    "%s does not apply to this step now. Use %s"
                             .formatted(spec.action(), choices(step)));
         }
         if (draft.decisions.size() >= RecoveryRunStatus.MAX_DECISIONS) {
@@ -143,7 +166,7 @@ public final class Answers {
             case SKIP ->
                     Objects.requireNonNullElse(answer.spec().reason(), "").isBlank()
                             ? Optional.of(
-                                    "spec.reason: skipping an approval requires a reason. Create a decision with one")
+                                    "skipping an approval requires a reason. Decide again, and give one")
                             : Optional.empty();
             case RETRY, CONFIRM -> Optional.empty();
         };

@@ -46,14 +46,15 @@ public final class Attendance {
             draft.needsConfirmation = true;
             draft.edit(next.get(), edit -> edit.paused = true);
             draft.warn(gap);
-            draft.enter(
-                    Phase.WAITING,
-                    "%s, and later steps may have run already. Check the service, then cancel the run, or create a RecoveryDecision with step: %s, attempt: %d and action: Confirm%s"
+            draft.ask(
+                    "%s, and later steps may have run already. Check the service, then cancel or confirm the run%s"
                             .formatted(
                                     gap,
-                                    next.get().name(),
-                                    next.get().attempt(),
-                                    draft.force == null ? "" : ", which also renews force"));
+                                    draft.force == null
+                                            ? ""
+                                            : ". A confirmation also renews force"),
+                    next.get(),
+                    "Confirm");
         }
     }
 

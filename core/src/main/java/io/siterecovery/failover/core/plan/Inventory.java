@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,14 @@ public record Inventory(
     /**
      * @param sites where the group has VMs: its active site, and the one with VMs that were not
      *     recovered
+     * @param blocker why the group is not ready
      */
     public record Group(
-            GroupId id, Map<String, String> labels, int priority, Set<ClusterId> sites) {}
+            GroupId id,
+            Map<String, String> labels,
+            int priority,
+            Set<ClusterId> sites,
+            Optional<Finding> blocker) {}
 
     ClusterId otherThan(ClusterId site) {
         return sites.stream().filter(other -> !other.equals(site)).findFirst().orElseThrow();

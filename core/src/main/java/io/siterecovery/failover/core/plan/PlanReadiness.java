@@ -2,6 +2,8 @@ package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryPlanStatus.Forecast;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
  */
 public final class PlanReadiness {
 
-    private static final String READY = "Ready";
+    private static final String READY = ConditionType.READY.type();
 
     private record Verdict(String status, String reason, String message) {}
 
@@ -44,8 +46,7 @@ public final class PlanReadiness {
         boolean valid = resolved.problems().isEmpty();
         Verdict ready =
                 valid
-                        ? new Verdict(
-                                "True", "Valid", "the plan is valid, and all its groups exist")
+                        ? ofGroups(Set.copyOf(resolved.groups()), inventory)
                         : new Verdict("False", "Invalid", resolved.message());
         // A typo in the plan must not erase its measurements.
         History history =
@@ -100,6 +101,20 @@ public final class PlanReadiness {
                         .sorted()
                         .limit(RecoveryPlanSpec.MAX_GROUPS)
                         .toList());
+    }
+
+    /** A plan is as ready as its worst group. This never prevents a run. */
+    private static Verdict ofGroups(Set<String> members, Inventory inventory) {
+        List<String> problems =
+                inventory.groups().stream()
+                        .filter(group -> members.contains(group.id().toString()))
+                        .flatMap(group -> group.blocker().stream())
+                        .map(Finding::message)
+                        .sorted()
+                        .toList();
+        return problems.isEmpty()
+                ? new Verdict("True", "Valid", "the plan is valid, and all its groups exist")
+                : new Verdict("False", "GroupsNotReady", Lists.first(problems, "; "));
     }
 
     private static Set<String> names(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {

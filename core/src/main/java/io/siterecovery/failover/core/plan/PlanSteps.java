@@ -122,7 +122,7 @@ final class PlanSteps {
     }
 
     private void observe(String plan, Step step, Run child) {
-        String message = Objects.requireNonNullElse(child.status().message(), "not started yet");
+        String message = child.status().described();
         draft.proceed(step, StepState.RUNNING, child.meta().uid());
         draft.edit(step, edit -> edit.message = message);
         if (child.status().result() == Result.REFUSED && !child.isCancelled()) {

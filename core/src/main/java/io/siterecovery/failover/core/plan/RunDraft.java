@@ -45,6 +45,7 @@ final class RunDraft {
     @Nullable Long rtoSeconds;
     @Nullable Instant releasedAt;
     boolean needsConfirmation;
+    List<RecoveryRunStatus.Awaited> awaited = List.of();
     List<GroupOutcome> outcomes;
     final List<PlanOutcome> plans;
 
@@ -59,6 +60,7 @@ final class RunDraft {
     private Phase phase;
     private @Nullable Result result;
     private @Nullable String message;
+    private @Nullable String summary;
 
     RunDraft(Run run, Instant now) {
         RecoveryRunStatus stored = run.status();
@@ -84,6 +86,7 @@ final class RunDraft {
         warnings = new LinkedHashSet<>(Objects.requireNonNullElse(stored.warnings(), List.of()));
         phase = Objects.requireNonNullElse(stored.phase(), Phase.CHECKING);
         message = stored.message();
+        summary = stored.summary();
         run.steps().forEach(step -> steps.put(step.name(), step));
     }
 
@@ -117,7 +120,9 @@ final class RunDraft {
                 ended ? RunReport.VERSION : null,
                 outcomes.isEmpty() ? null : outcomes,
                 plans.isEmpty() ? null : List.copyOf(plans),
-                null);
+                null,
+                summary,
+                awaited.isEmpty() || ended ? null : awaited);
     }
 
     /** Empty until the run has ended. */
@@ -155,6 +160,18 @@ final class RunDraft {
     void enter(Phase next, String text) {
         phase = next;
         message = text;
+        summary = null;
+    }
+
+    /**
+     * Waits for a decision about a step. The message also tells users of kubectl how to give it.
+     */
+    void ask(String situation, Step step, String actions) {
+        enter(
+                Phase.WAITING,
+                "%s. Create a RecoveryDecision with step: %s, attempt: %d and action: %s"
+                        .formatted(situation, step.name(), step.attempt(), actions));
+        summary = situation;
     }
 
     /**

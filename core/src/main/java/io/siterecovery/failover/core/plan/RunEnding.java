@@ -61,7 +61,7 @@ final class RunEnding {
                     run.isTest()
                             ? "the test did not finish, and its copies were removed: "
                                     + draft.failure
-                            : "%s%d of %d groups were not recovered on %s: %s. Fix the causes in status.steps, then create a new run"
+                            : "%s%d of %d groups were not recovered on %s: %s. Fix the causes that their steps report, then start a new run"
                                     .formatted(
                                             early,
                                             missing.size(),

@@ -68,7 +68,7 @@ public final class RunPolicy {
         }
         if (draft.needsConfirmation) {
             if (draft.failure == null) {
-                return new RunDecision(draft.status(), List.of(), answered);
+                return new RunDecision(answers.status(), List.of(), answered);
             }
             Attendance.resume(draft);
         }
@@ -88,7 +88,7 @@ public final class RunPolicy {
                 Stream.of(stages.effects(), actions.effects(), draft.batches())
                         .flatMap(List::stream)
                         .toList();
-        return new RunDecision(draft.status(), effects, answered);
+        return new RunDecision(answers.status(), effects, answered);
     }
 
     private void advance() {
@@ -142,7 +142,7 @@ public final class RunPolicy {
             commit();
         } else if (needsLostSource()) {
             draft.refuse(
-                    "%s is unreachable, and a planned run requires both sites. If it is down, create a run with type: emergency"
+                    "%s is unreachable, and a planned run requires both sites. If it is down, start an emergency run"
                             .formatted(run.source()));
         } else if (stages.check() && room.check()) {
             checked();
@@ -280,10 +280,8 @@ public final class RunPolicy {
                 .findFirst()
                 .ifPresentOrElse(
                         step ->
-                                draft.enter(
-                                        Phase.WAITING,
-                                        groups.split().map(split -> split + ". ").orElse("")
-                                                + answers.request(step)),
+                                answers.request(
+                                        groups.split().map(split -> split + ". ").orElse(""), step),
                         () -> draft.enter(phase, activity));
     }
 

@@ -60,13 +60,13 @@ public final class SitePolicy {
         }
         if (draft.needsConfirmation) {
             if (draft.failure == null) {
-                return new RunDecision(draft.status(), List.of(), answered);
+                return new RunDecision(answers.status(), List.of(), answered);
             }
             Attendance.resume(draft);
         }
         if (draft.phase() == Phase.CHECKING && draft.failure != null) {
             draft.refuse(draft.failure);
-            return new RunDecision(draft.status(), List.of(), answered);
+            return new RunDecision(answers.status(), List.of(), answered);
         }
         if (draft.phase() == Phase.CHECKING) {
             KeptTestWarnings.add(draft, observed, ownGroups().toList());
@@ -82,7 +82,7 @@ public final class SitePolicy {
                 .forEach(step -> advance(GroupId.parse(step.name())).ifPresent(effects::add));
         conclude();
         GroupOutcomes.record(draft, observed);
-        return new RunDecision(draft.status(), effects, answered);
+        return new RunDecision(answers.status(), effects, answered);
     }
 
     /** The unfinished groups that no plan recovers. */

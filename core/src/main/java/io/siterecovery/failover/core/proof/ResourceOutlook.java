@@ -120,6 +120,11 @@ public final class ResourceOutlook {
         return replication.vmsOf(resource);
     }
 
+    /** Whether replication is known to be interrupted, as opposed to unreported. */
+    public boolean isInterrupted() {
+        return link.isInterrupted();
+    }
+
     /** Empty if the standby site is proven to have every acknowledged write. */
     public Optional<Lag> lag() {
         if (link.areWritersReporting() && link.isReplicating()) {

@@ -55,22 +55,27 @@ public record CopyProgress(long total, long left) {
         Condition before = shown(status).orElse(null);
         boolean copying = left > 0;
         String reason = copying ? "Copying" : "Synced";
-        // One percent of a large disk can take longer than STALLED.
-        String amount =
-                percent()
-                        + " % copied"
-                        + (copying
-                                ? String.format(Locale.ROOT, ", %.1f GiB left", left / GIB)
-                                : "");
+        ProtectionRequestStatus.Sync progress = new ProtectionRequestStatus.Sync(percent(), left);
+        String amount = described(progress);
         if (before != null
                 && before.reason().equals(reason)
-                && (before.message().startsWith(amount) || isRecent(before, now))) {
+                && ((status.sync() != null && described(status.sync()).equals(amount))
+                        || isRecent(before, now))) {
             return status;
         }
         String message = amount + rest.map(time -> ", about " + format(time)).orElse("");
         Condition condition =
                 new Condition(CONDITION, copying ? "True" : "False", reason, message, now, null);
-        return status.withConditions(List.of(condition));
+        return status.withConditions(List.of(condition)).withSync(progress);
+    }
+
+    /** With the size, because one percent of a large disk can take longer than {@link #STALLED}. */
+    private static String described(ProtectionRequestStatus.Sync sync) {
+        return sync.percent()
+                + " % copied"
+                + (sync.leftBytes() > 0
+                        ? String.format(Locale.ROOT, ", %.1f GiB left", sync.leftBytes() / GIB)
+                        : "");
     }
 
     /** Since when the amount has not changed. */

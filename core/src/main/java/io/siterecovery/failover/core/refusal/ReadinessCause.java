@@ -97,7 +97,12 @@ public sealed interface ReadinessCause extends Cause {
     /**
      * @param canForce all conflicting groups belong to this deployment
      */
-    record UnsafeTaints(ClusterId target, String taints, String conflictingGroups, boolean canForce)
+    record UnsafeTaints(
+            ClusterId target,
+            String taints,
+            String conflictingGroups,
+            List<String> conflicts,
+            boolean canForce)
             implements ReadinessCause {}
 
     record TaintsNotChecked(ClusterId target, String taints) implements ReadinessCause {}

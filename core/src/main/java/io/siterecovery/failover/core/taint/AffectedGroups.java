@@ -55,6 +55,14 @@ public record AffectedGroups(Set<GroupId> groups, int others) {
      * without it.
      */
     public String described(String namespace) {
+        List<String> all = listed(namespace);
+        return others == 0 || all.size() == 1
+                ? String.join(", ", all)
+                : String.join(", ", all.subList(0, all.size() - 1)) + " and " + all.getLast();
+    }
+
+    /** The same as a list. */
+    public List<String> listed(String namespace) {
         List<String> words =
                 new ArrayList<>(
                         named().stream()
@@ -64,12 +72,13 @@ public record AffectedGroups(Set<GroupId> groups, int others) {
                                                         ? g.substring(namespace.length() + 1)
                                                         : g)
                                 .toList());
-        String names = String.join(", ", words);
-        if (others == 0) {
-            return names;
+        if (others > 0) {
+            words.add(
+                    others
+                            + (others == 1
+                                    ? " group of another deployment"
+                                    : " groups of other deployments"));
         }
-        return (names.isEmpty() ? "" : names + " and ")
-                + others
-                + (others == 1 ? " group of another deployment" : " groups of other deployments");
+        return words;
     }
 }

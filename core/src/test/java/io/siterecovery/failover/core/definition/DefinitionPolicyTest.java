@@ -73,13 +73,13 @@ class DefinitionPolicyTest extends DefinitionScene {
     @Test
     void drift_is_only_reported_with_drift_policy_report() throws Exception {
         assertThat(told(reporting, ResourceKind.VIRTUAL_MACHINE, VM, drifted("copy-of", "u1")))
-                .isInstanceOf(Finding.Drifted.class);
+                .isInstanceOf(SyncProblem.Drifted.class);
     }
 
     @Test
     void what_is_not_ours_is_a_conflict_until_somebody_gives_it_to_us() throws Exception {
         assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("backup", "daily")))
-                .isInstanceOf(Finding.Conflict.class);
+                .isInstanceOf(SyncProblem.Conflict.class);
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("adopt", "true")))
                 .isInstanceOf(Step.Update.class);
     }
@@ -178,7 +178,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                         Step.Report.class,
                         tell -> {
                             assertThat(tell.finding().prevents()).isTrue();
-                            assertThat(Findings.described(tell.finding()))
+                            assertThat(SyncResult.described(tell.finding()))
                                     .startsWith("VirtualMachine web was changed at both sites")
                                     .contains("guest is 2Gi instead of 4Gi");
                         });
@@ -232,7 +232,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .put("siterecovery.trilio.io/claim", "prod/shop.other/1/1");
         assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, later))
                 .isInstanceOfSatisfying(
-                        Finding.Conflict.class,
+                        SyncProblem.Conflict.class,
                         conflict -> assertThat(conflict.prevents()).isTrue());
     }
 
@@ -254,10 +254,10 @@ class DefinitionPolicyTest extends DefinitionScene {
         assertThat(asMade(found))
                 .isInstanceOfSatisfying(
                         Step.Report.class,
-                        tell -> assertThat(tell.finding()).isInstanceOf(Finding.Adapted.class));
+                        tell -> assertThat(tell.finding()).isInstanceOf(SyncProblem.Adapted.class));
         assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, found))
                 .as("also after a restart")
-                .isInstanceOf(Finding.Adapted.class);
+                .isInstanceOf(SyncProblem.Adapted.class);
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM.replace("4Gi", "8Gi"), found))
                 .as("the source has changed")
                 .isInstanceOf(Step.Update.class);
@@ -304,9 +304,9 @@ class DefinitionPolicyTest extends DefinitionScene {
         ObjectNode found = drifted("copy-of", "u1");
         var update = (Step.Update) step(mending, ResourceKind.VIRTUAL_MACHINE, vm, found);
         var id = pair(ResourceKind.VIRTUAL_MACHINE).id();
-        Finding finding = mending.changedBack(id, yaml(vm), found, update);
+        SyncProblem finding = mending.changedBack(id, yaml(vm), found, update);
         assertThat(finding.prevents()).isTrue();
-        assertThat(Findings.described(finding))
+        assertThat(SyncResult.described(finding))
                 .startsWith("VirtualMachine web is reverted by another tool")
                 .contains("volumes");
         assertThat(mending.changedBack(id, yaml(VM), found, update).prevents()).isFalse();
@@ -344,7 +344,7 @@ class DefinitionPolicyTest extends DefinitionScene {
 
     @Test
     void resources_that_cannot_be_synced_are_reported_by_name() throws Exception {
-        assertThat(Findings.described(told(mending, ResourceKind.SECRET, null, null)))
+        assertThat(SyncResult.described(told(mending, ResourceKind.SECRET, null, null)))
                 .isEqualTo("Secret web does not exist on here");
         DefinitionPair secret = pair(ResourceKind.SECRET);
         DefinitionPair optional =
@@ -354,17 +354,17 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOf(Step.Nothing.class);
         String token =
                 "{metadata: {name: t, namespace: shop}, type: kubernetes.io/service-account-token}";
-        assertThat(Findings.described(told(mending, ResourceKind.SECRET, token, null)))
+        assertThat(SyncResult.described(told(mending, ResourceKind.SECRET, token, null)))
                 .isEqualTo(
                         "Secret web is not synced: it contains a token that is valid only on its own cluster");
         String gold = "{metadata: {name: web}, value: 1000}";
-        Finding priority = told(mending, ResourceKind.PRIORITY_CLASS, gold, null);
+        SyncProblem priority = told(mending, ResourceKind.PRIORITY_CLASS, gold, null);
         assertThat(priority.prevents()).isTrue();
-        assertThat(Findings.described(priority)).startsWith("PriorityClass web is not synced");
+        assertThat(SyncResult.described(priority)).startsWith("PriorityClass web is not synced");
         assertThat(step(mending, ResourceKind.PRIORITY_CLASS, gold, yaml(gold)))
                 .isInstanceOf(Step.Nothing.class);
         assertThat(
-                        Findings.described(
+                        SyncResult.described(
                                 told(mending, ResourceKind.SECRET, null, drifted("copy-of", "u"))))
                 .isEqualTo("Secret web was deleted on here; the copy on there is kept");
     }
@@ -388,7 +388,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOfSatisfying(
                         Step.Report.class,
                         tell ->
-                                assertThat(Findings.described(tell.finding()))
+                                assertThat(SyncResult.described(tell.finding()))
                                         .endsWith(
                                                 "delete it on there; it is then recreated automatically"));
     }
@@ -415,7 +415,7 @@ class DefinitionPolicyTest extends DefinitionScene {
             if (mark.isEmpty()) {
                 assertThat(((Step.Report) step).finding())
                         .as("the original, and no record says which of the two was edited")
-                        .isInstanceOf(Finding.Contested.class);
+                        .isInstanceOf(SyncProblem.Contested.class);
             } else {
                 assertThat(step)
                         .isInstanceOf(

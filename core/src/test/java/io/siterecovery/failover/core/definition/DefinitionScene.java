@@ -39,7 +39,7 @@ abstract class DefinitionScene {
         return copy;
     }
 
-    static Finding told(
+    static SyncProblem told(
             DefinitionPolicy policy,
             ResourceKind kind,
             @Nullable String source,

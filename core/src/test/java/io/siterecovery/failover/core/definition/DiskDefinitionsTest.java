@@ -46,8 +46,8 @@ class DiskDefinitionsTest extends DefinitionScene {
         ObjectNode other =
                 (ObjectNode) yaml(VOLUME.replace("volumeHandle: pvc-1", "volumeHandle: x"));
         other.withObject("/metadata/annotations").put("siterecovery.trilio.io/copy-of", "u1");
-        Finding finding = told(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, other);
-        assertThat(finding).isInstanceOf(Finding.Conflict.class);
+        SyncProblem finding = told(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, other);
+        assertThat(finding).isInstanceOf(SyncProblem.Conflict.class);
         assertThat(finding.prevents()).isTrue();
     }
 
@@ -96,8 +96,9 @@ class DiskDefinitionsTest extends DefinitionScene {
     @Test
     void a_pvc_is_not_synced_until_it_is_bound() throws Exception {
         String unbound = CLAIM_OF_A_DISK.replace("volumeName: v", "volumeName: ''");
-        Finding finding = told(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, unbound, null);
-        assertThat(Findings.described(finding)).endsWith("is not synced until it is bound on here");
+        SyncProblem finding = told(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, unbound, null);
+        assertThat(SyncResult.described(finding))
+                .endsWith("is not synced until it is bound on here");
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, null))
                 .isInstanceOf(Step.Create.class);
     }
@@ -113,7 +114,7 @@ class DiskDefinitionsTest extends DefinitionScene {
                 .isInstanceOfSatisfying(
                         Step.Recreate.class,
                         remake -> assertThat(remake.resourceVersion()).isEqualTo("9"));
-        assertThat(told(reporting, kind, grown, found)).isInstanceOf(Finding.Drifted.class);
+        assertThat(told(reporting, kind, grown, found)).isInstanceOf(SyncProblem.Drifted.class);
 
         found.withObject("/status").put("phase", "Lost");
         assertThat(step(mending, kind, CLAIM_OF_A_DISK, found)).isInstanceOf(Step.Recreate.class);
@@ -169,7 +170,7 @@ class DiskDefinitionsTest extends DefinitionScene {
                                                 Step.Report.class,
                                                 tell -> {
                                                     assertThat(tell.finding().prevents()).isTrue();
-                                                    assertThat(Findings.described(tell.finding()))
+                                                    assertThat(SyncResult.described(tell.finding()))
                                                             .contains(
                                                                     "refers to volume old on there")
                                                             .endsWith(why);
@@ -228,7 +229,7 @@ class DiskDefinitionsTest extends DefinitionScene {
                                                 Step.Report.class,
                                                 told -> {
                                                     assertThat(told.finding().prevents()).isTrue();
-                                                    assertThat(Findings.described(told.finding()))
+                                                    assertThat(SyncResult.described(told.finding()))
                                                             .contains(
                                                                     "Delete it, or remove its label on that cluster: kubectl label pvc",
                                                                     why);
@@ -242,7 +243,7 @@ class DiskDefinitionsTest extends DefinitionScene {
         ObjectNode source = (ObjectNode) yaml(CLAIM_OF_A_DISK);
         source.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
         assertThat(
-                        Findings.described(
+                        SyncResult.described(
                                 told(
                                         mending,
                                         ResourceKind.PERSISTENT_VOLUME_CLAIM,

@@ -51,8 +51,8 @@ class OverwriteTest extends DefinitionScene {
             for (String round : new String[] {"1", "2"}) {
                 edit(dr, "at DR " + round);
                 edit(home, "at home");
-                assertThat(sync(dr, home)).containsInstanceOf(Finding.Contested.class);
-                assertThat(sync(home, dr)).containsInstanceOf(Finding.Contested.class);
+                assertThat(sync(dr, home)).containsInstanceOf(SyncProblem.Contested.class);
+                assertThat(sync(home, dr)).containsInstanceOf(SyncProblem.Contested.class);
 
                 annotations(home).put(ApiGroups.ADOPT, "true");
                 assertThat(sync(dr, home)).isEmpty();
@@ -63,7 +63,7 @@ class OverwriteTest extends DefinitionScene {
         @Test
         void an_edit_at_dr_that_was_not_synced_before_the_failback_is_no_drift() {
             edit(dr, "new");
-            assertThat(sync(home, dr)).containsInstanceOf(Finding.UnsyncedEdit.class);
+            assertThat(sync(home, dr)).containsInstanceOf(SyncProblem.UnsyncedEdit.class);
             assertThat(value(dr)).isEqualTo("new");
 
             assertThat(sync(home, dr, StandbyEdits.WHILE_STANDBY)).isEmpty();
@@ -76,8 +76,8 @@ class OverwriteTest extends DefinitionScene {
             sync(dr, home);
             edit(home, "old");
 
-            assertThat(sync(dr, home)).containsInstanceOf(Finding.Contested.class);
-            assertThat(sync(home, dr)).containsInstanceOf(Finding.Contested.class);
+            assertThat(sync(dr, home)).containsInstanceOf(SyncProblem.Contested.class);
+            assertThat(sync(home, dr)).containsInstanceOf(SyncProblem.Contested.class);
         }
 
         @Test
@@ -86,7 +86,7 @@ class OverwriteTest extends DefinitionScene {
             edit(dr, "the user's");
 
             assertThat(sync(home, dr, StandbyEdits.WHILE_STANDBY))
-                    .containsInstanceOf(Finding.Conflict.class);
+                    .containsInstanceOf(SyncProblem.Conflict.class);
         }
 
         void edit(ObjectNode object, String value) {
@@ -97,7 +97,7 @@ class OverwriteTest extends DefinitionScene {
             return object.at(parent + "/hostname").asText();
         }
 
-        Optional<Finding> sync(ObjectNode active, ObjectNode standby) {
+        Optional<SyncProblem> sync(ObjectNode active, ObjectNode standby) {
             return sync(active, standby, StandbyEdits.UNKNOWN);
         }
 
@@ -106,7 +106,7 @@ class OverwriteTest extends DefinitionScene {
                     .step(pair(kind), Optional.of(active), Optional.of(standby), Optional.empty());
         }
 
-        Optional<Finding> sync(ObjectNode active, ObjectNode standby, StandbyEdits observed) {
+        Optional<SyncProblem> sync(ObjectNode active, ObjectNode standby, StandbyEdits observed) {
             switch (decide(active, standby, observed)) {
                 case Step.Report(var finding) -> {
                     return Optional.of(finding);
@@ -202,15 +202,15 @@ class OverwriteTest extends DefinitionScene {
             edit(dr, "new");
 
             assertThat(sync(dr, home).orElseThrow())
-                    .isInstanceOf(Finding.Refused.class)
-                    .matches(Finding::prevents);
+                    .isInstanceOf(SyncProblem.Refused.class)
+                    .matches(SyncProblem::prevents);
         }
 
         @Test
         void a_copy_of_an_earlier_release_follows_but_does_not_decide_against_the_original() {
             annotations(dr).retain(ApiGroups.COPY_OF);
             edit(dr, "new");
-            assertThat(sync(dr, home)).containsInstanceOf(Finding.Contested.class);
+            assertThat(sync(dr, home)).containsInstanceOf(SyncProblem.Contested.class);
             assertThat(sync(home, dr)).isEmpty();
         }
     }

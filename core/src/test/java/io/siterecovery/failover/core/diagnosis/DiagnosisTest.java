@@ -169,4 +169,20 @@ class DiagnosisTest {
                     default -> new Links.Unknown(Optional.of(NOW.minusSeconds(4)));
                 });
     }
+
+    @Test
+    void a_site_that_has_just_gone_silent_is_not_said_to_run_its_vms() {
+        HealthChecks silent = signs(false, LONG_AGO, "PRIMARY");
+        Instant cut = silent.api().since();
+        assertThat(Diagnosis.of(silent, ALIVE, cut.plusSeconds(14)).checking()).isTrue();
+        assertThat(Diagnosis.of(silent, ALIVE, cut.plusSeconds(21)).checking()).isFalse();
+        assertThat(
+                        Diagnosis.of(
+                                        signs(false, cut.plusSeconds(4), "PRIMARY"),
+                                        ALIVE,
+                                        cut.plusSeconds(5))
+                                .checking())
+                .as("its agents still report")
+                .isFalse();
+    }
 }

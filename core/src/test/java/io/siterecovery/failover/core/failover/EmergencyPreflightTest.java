@@ -136,7 +136,8 @@ class EmergencyPreflightTest {
         sourceAnswers = true;
         verdict = SiteHealth.HEALTHY;
         deadNeighbour = true;
-        assertWrong("DataNotProven", "the node agent on n3 is not reporting", "\"force\":true");
+        assertWrong(
+                "DataNotProven", "the node agent on n3 is not reporting", "--emergency --force");
         heard = false;
         assertThat(judge())
                 .isInstanceOfSatisfying(

@@ -151,7 +151,7 @@ class LostHostTest extends FailoverScene {
                 .startsWith(
                         "db, web cannot be stopped on cluster1 because node n1 is unreachable\n")
                 .contains("make sure that node n1 is powered off")
-                .contains("\"force\":true");
+                .contains("--emergency --force");
     }
 
     private static Set<String> lost(NodeReport... reports) {

@@ -113,8 +113,7 @@ class PreflightWaitsTest extends PreflightScene {
     /** On the worst day a user must not wait for an answer that is known. */
     @Test
     void an_order_that_a_lost_site_makes_impossible_is_refused_at_once_with_the_one_that_helps() {
-        String emergency =
-                "run on cluster2: echo '{\"apiVersion\":\"siterecovery.trilio.io/v1alpha1\"";
+        String emergency = "run: pgctl failover web-tier -n production --to cluster2 --emergency";
         source = SILENT;
         lost = Set.of(SOURCE);
         assertRefused("NotAnswering", "cluster1 is unreachable", emergency);
@@ -157,20 +156,17 @@ class PreflightWaitsTest extends PreflightScene {
     @Test
     void a_refusal_has_the_command_that_helps() {
         source = SILENT;
-        String emergency =
-                "run on cluster2: echo '{\"apiVersion\":\"siterecovery.trilio.io/v1alpha1\"";
+        String emergency = "run: pgctl failover web-tier -n production --to cluster2 --emergency";
         assertThat(refusal()).contains(emergency).doesNotContain("force");
         source = UP;
         target = SILENT;
-        assertThat(refusal()).as("it runs where it is").doesNotContain("echo");
+        assertThat(refusal()).as("it runs where it is").doesNotContain("--emergency");
         target = DOWN;
         source = DOWN;
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST).release();
         assertThat(refusal()).contains(emergency);
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST);
-        assertThat(refusal())
-                .contains("run on cluster1: kubectl patch failover other -n production --type")
-                .contains("'{\"spec\":{\"cancel\":true}}'");
+        assertThat(refusal()).contains("run: pgctl cancel other -n production");
     }
 
     @Test
@@ -180,7 +176,7 @@ class PreflightWaitsTest extends PreflightScene {
             stuck = lostHost(false);
             assertWaitsThenRefused("HostLost");
             stuck = lostHost(true);
-            assertRefused("HostLost", "\"force\":true");
+            assertRefused("HostLost", "--emergency --force");
         }
         force = true;
         assertThat(judge()).isInstanceOf(Closing.class);

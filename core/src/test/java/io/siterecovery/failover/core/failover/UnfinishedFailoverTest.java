@@ -178,9 +178,7 @@ class UnfinishedFailoverTest extends FailoverScene {
                                     assertThat(f.why().message())
                                             .contains(
                                                     "has no active site",
-                                                    "\"targetCluster\":\"cluster2\"",
-                                                    "\"namespace\":\"dr-prod\"",
-                                                    "kubectl create -f -"));
+                                                    "--to cluster2 --emergency --deployment prod"));
         }
         world.source = SILENT;
         StoppingVms silent = new StoppingVms(plan(), LATER);

@@ -12,7 +12,7 @@ import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
@@ -278,7 +278,7 @@ class GroupBootOrderTest {
                 List.of(site(SOURCE, source, spec), site(TARGET, target, spec)),
                 replication(),
                 DrbdTaints.NONE,
-                Findings.NONE,
+                SyncResult.NONE,
                 FailoverDurations.NONE,
                 DeploymentRestrictions.NONE,
                 List.of());

@@ -9,7 +9,7 @@ import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PodSize;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.fit.Sites;
@@ -32,7 +32,7 @@ class GroupFitTest extends GroupScene {
     @BeforeEach
     void a_vm_of_four_gibibytes() {
         settled();
-        definitions = new Findings(Optional.of(TARGET), true, 1, List.of());
+        definitions = new SyncResult(Optional.of(TARGET), true, 1, List.of());
         resize(4);
         targetHas(Sites.node(8));
     }

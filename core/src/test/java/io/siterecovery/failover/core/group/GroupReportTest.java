@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
@@ -44,7 +44,7 @@ class GroupReportTest extends GroupScene {
     void status_writes_wait_for_pending_work() {
         settled();
         assertThat(decision().isInProgress()).as("definitions were not compared yet").isTrue();
-        definitions = new Findings(Optional.of(TARGET), true, 1, List.of());
+        definitions = new SyncResult(Optional.of(TARGET), true, 1, List.of());
         assertThat(decision().isInProgress()).as("all is done").isFalse();
         source.claim = Optional.empty();
         assertThat(decision().isInProgress()).as("a VM is to be marked").isTrue();
@@ -198,16 +198,16 @@ class GroupReportTest extends GroupScene {
     void definitions_that_differ_there_are_part_of_the_readiness() {
         settled();
         ObjectRef vm = new ObjectRef(ResourceKind.VIRTUAL_MACHINE, GROUP.namespace(), "vm");
-        definitions = found(new Finding.Drifted(vm, List.of("memory")));
+        definitions = found(new SyncProblem.Drifted(vm, List.of("memory")));
         assertThat(ready().status()).isEqualTo("True");
         assertThat(ready().message()).contains("some resources are out of sync", "Synced");
-        definitions = found(new Finding.Conflict(vm, List.of("volumes"), true));
+        definitions = found(new SyncProblem.Conflict(vm, List.of("volumes"), true));
         assertThat(ready().status()).isEqualTo("False");
         assertThat(ready().message())
                 .contains("VirtualMachine vm differs and is not managed by Site Recovery")
                 .doesNotContain("lacks");
         definitions =
-                new Findings(Optional.of(TARGET), true, 1, List.of())
+                new SyncResult(Optional.of(TARGET), true, 1, List.of())
                         .with(List.of("VM vm would wait"), RemainingQuota.UNLIMITED);
         assertThat(ready().status()).isEqualTo("True");
         assertThat(ready().message()).contains("VM vm would wait");
@@ -309,6 +309,8 @@ class GroupReportTest extends GroupScene {
         WriteStatus first = statuses().getLast();
         assertThat(condition(first, "SplitBrainSuspected").message()).startsWith("vm on " + SOURCE);
         ObjectNode stored = ResourceJson.write(first.status());
+        // Format 9 has the names only in the message.
+        stored.remove(List.of("findings", "virtualMachines"));
         stored.withArray("conditions")
                 .forEach(
                         c ->
@@ -336,11 +338,11 @@ class GroupReportTest extends GroupScene {
                 .contains(
                         "not running at either site",
                         "once cluster1 is reachable",
-                        "\"failoverType\":\"emergency\"");
+                        "--to cluster2 --emergency");
     }
 
-    private static Findings found(Finding finding) {
-        return new Findings(Optional.of(TARGET), true, 1, List.of(finding));
+    private static SyncResult found(SyncProblem finding) {
+        return new SyncResult(Optional.of(TARGET), true, 1, List.of(finding));
     }
 
     private String member() {

@@ -25,7 +25,7 @@ import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Nodes;
@@ -96,7 +96,7 @@ public abstract class GroupScene {
     Duration createdAgo = Duration.ZERO;
     boolean paused;
     Optional<ClusterId> writtenAt = Optional.of(SOURCE);
-    Findings definitions = Findings.NONE;
+    SyncResult definitions = SyncResult.NONE;
     DrbdTaints taints = DrbdTaints.NONE;
     DeploymentRestrictions standing = DeploymentRestrictions.NONE;
     protected Replication replication = replication(sourceReport(), targetReport());

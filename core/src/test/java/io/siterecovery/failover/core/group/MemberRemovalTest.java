@@ -12,7 +12,7 @@ import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.membership.MemberRemoval.ManagedObject;
 import io.siterecovery.failover.core.group.membership.MemberRemoval.Observed;
@@ -339,7 +339,7 @@ class MemberRemovalTest {
                         List.of(site(SOURCE, true), site(TARGET, targetKnown)),
                         new Replication(List.of(), List.of()),
                         DrbdTaints.NONE,
-                        Findings.NONE,
+                        SyncResult.NONE,
                         FailoverDurations.NONE,
                         DeploymentRestrictions.NONE,
                         List.of());

@@ -6,7 +6,7 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
@@ -177,7 +177,7 @@ class QuorumEditsTest {
                 List.of(site(SOURCE, standby), site(TARGET, active)),
                 new Replication(List.of(), List.of()),
                 DrbdTaints.NONE,
-                Findings.NONE,
+                SyncResult.NONE,
                 FailoverDurations.NONE,
                 DeploymentRestrictions.NONE,
                 List.of());

@@ -7,7 +7,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
@@ -219,7 +219,7 @@ class SpecReconciliationTest {
                                 Optional.empty())),
                 new Replication(List.of(), List.of()),
                 DrbdTaints.NONE,
-                Findings.NONE,
+                SyncResult.NONE,
                 FailoverDurations.NONE,
                 DeploymentRestrictions.NONE,
                 List.of());

@@ -11,12 +11,16 @@ import static io.siterecovery.failover.core.SampleReplica.WROTE_ALONE;
 import static io.siterecovery.failover.core.SampleReplica.WROTE_NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import io.siterecovery.model.ResourceJson;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +133,20 @@ class SplitBrainTest extends GroupScene {
 
         target.instanceStarted = NOW.plusSeconds(1);
         assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
+        target.status = statuses().getLast().status();
+        assertThat(target.status.findings()).extracting(Finding::reason).contains("RanAtBothSites");
+        ownership =
+                Optional.of(
+                        AT_TARGET.close(
+                                Fixtures.TARGET,
+                                Fixtures.SOURCE,
+                                Fixtures.plan().lock(),
+                                Fixtures.plan().historyEntry()));
+        assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
+        assertThat(statuses().getLast().status().virtualMachines())
+                .as("the record outlasts a failover")
+                .singleElement()
+                .matches(vm -> vm.ranAtBothSites() != null);
     }
 
     private @Nullable DivergedData divergence() {
@@ -140,5 +158,23 @@ class SplitBrainTest extends GroupScene {
     private Condition shown(String type) {
         replication = replication(returned.report(), active.report());
         return condition(statuses().getLast(), type);
+    }
+
+    @Test
+    void a_double_run_that_format_9_stored_as_a_message_is_still_reported() {
+        returned.to("n2").down(CONNECTING).generation = WROTE_NOTHING;
+        ObjectNode stored = ResourceJson.mapper().createObjectNode();
+        stored.putArray("conditions")
+                .add(
+                        ResourceJson.write(
+                                new Condition(
+                                        "SplitBrainSuspected",
+                                        "True",
+                                        "RanAtBothSites",
+                                        "vm ran at both sites at the same time, so the disks may be corrupted",
+                                        NOW,
+                                        1L)));
+        target.status = ResourceJson.read("status", stored, ProtectionGroupStatus.class);
+        assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("RanAtBothSites");
     }
 }

@@ -37,7 +37,8 @@ class PlanReadinessTest {
                                                     new GroupId("shop", name),
                                                     Map.of(),
                                                     3,
-                                                    Set.of(EAST)))
+                                                    Set.of(EAST),
+                                                    Optional.empty()))
                             .toList(),
                     true,
                     List.of(EAST, WEST),

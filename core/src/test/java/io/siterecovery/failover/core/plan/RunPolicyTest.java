@@ -45,7 +45,7 @@ class RunPolicyTest extends RunScene {
         source = new Source.Unreachable(NOW.minusSeconds(60));
         start("'type':'planned'");
         assertThat(progress()).startsWith("Failed Refused");
-        assertThat(run.status().message()).endsWith("create a run with type: emergency");
+        assertThat(run.status().message()).endsWith("start an emergency run");
         assertThat(failovers).isEmpty();
     }
 
@@ -115,7 +115,7 @@ class RunPolicyTest extends RunScene {
         assertThat(answer(null, "dba", 1, Action.APPROVE)).contains("Ignored", "has not verified");
         assertThat(answer("alice", "dba", 1, Action.APPROVE)).startsWith("Ignored alice may not");
         assertThat(answer("dba", "dba", 2, Action.APPROVE)).startsWith("Ignored spec.attempt");
-        assertThat(answer("dba", "dba", 1, Action.SKIP)).startsWith("Ignored spec.action");
+        assertThat(answer("dba", "dba", 1, Action.SKIP)).startsWith("Ignored Skip does not apply");
         assertThat(progress()).isEqualTo("Waiting: Succeeded Waiting Held");
         assertThat(answer("dba", "dba", 1, Action.APPROVE)).startsWith("Accepted");
         assertThat(progress()).isEqualTo("Recovering: Succeeded Succeeded Running");

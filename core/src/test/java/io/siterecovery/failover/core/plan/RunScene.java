@@ -77,7 +77,8 @@ abstract class RunScene {
     Run run = newRun("run", "'plan':'shop'");
 
     static Inventory.Group group(String id, Map<String, String> labels, int priority) {
-        return new Inventory.Group(GroupId.parse(id), labels, priority, Set.of(EAST));
+        return new Inventory.Group(
+                GroupId.parse(id), labels, priority, Set.of(EAST), Optional.empty());
     }
 
     static Run newRun(String name, String spec) {

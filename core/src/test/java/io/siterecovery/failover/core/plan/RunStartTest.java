@@ -23,7 +23,9 @@ class RunStartTest extends RunScene {
 
     @Test
     void all_groups_are_staged_by_priority() {
-        inventory.add(new Inventory.Group(GroupId.parse("shop/moved"), Map.of(), 1, Set.of(WEST)));
+        inventory.add(
+                new Inventory.Group(
+                        GroupId.parse("shop/moved"), Map.of(), 1, Set.of(WEST), Optional.empty()));
         assertThat(steps(newRun("run", "'allGroups':{'from':'east'}")))
                 .containsExactly(
                         "priority-1 shop/db", "priority-3 shop/web", "priority-3 stranger/web");

@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.FailoverStatus;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -38,7 +39,7 @@ final class FailoverConditions {
     private static final String FORCED_TAINTS =
             "taints were removed by force although these groups have running VMs on the nodes: ";
 
-    private static final String OVERRIDDEN = "SafetyOverridden";
+    private static final String OVERRIDDEN = ConditionType.SAFETY_OVERRIDDEN.type();
     private static final String HELD = "Held";
     private static final String WAS_HELD = "VerifiedWhileHeld";
     private static final String CONFIRMED = "Confirmed";
@@ -66,9 +67,7 @@ final class FailoverConditions {
         FailoverConditions conditions =
                 new FailoverConditions(stored.order(), before.conditions(), now);
         conditions.update(next, progress, String.valueOf(before.sourceCluster()));
-        if (progress.client() != null) {
-            conditions.appendClient(progress.client());
-        }
+        conditions.overrides(next, before, FailoverStatuses.client(before, progress));
         return List.copyOf(conditions.all.values());
     }
 
@@ -199,30 +198,56 @@ final class FailoverConditions {
                                             .formatted(source);
                 };
         set("SourceStopped", "True", s.by().name(), how);
-        if (byTaint) {
-            set(
-                    OVERRIDDEN,
-                    "True",
-                    "OutOfService",
-                    "unreachable nodes of %s count as powered off: %s"
-                            .formatted(source, String.join(", ", s.overridden())));
-        } else if (s.by() == Rule.F) {
-            set(
-                    OVERRIDDEN,
-                    "True",
-                    CONFIRMED,
-                    "could not verify that "
-                            + source
-                            + " had stopped; the requester confirmed it by setting force"
-                            + (s.overridden().isEmpty() ? "" : "; " + skippedNodes(s)));
-        } else if (!s.overridden().isEmpty()) {
-            set(OVERRIDDEN, "True", "HostsPassedOver", skippedNodes(s));
-        }
     }
 
-    private static String skippedNodes(Granting s) {
-        return "replica problems accepted for the start on %s: %s"
-                .formatted(s.plan().target(), String.join(", ", s.overridden()));
+    /** Lists every check that was overridden so far, under the reason of the first. */
+    private void overrides(FailoverState next, FailoverStatus before, @Nullable String client) {
+        FailoverPlan plan = FailoverStatuses.planOf(next);
+        if (plan == null) {
+            return;
+        }
+        FailoverStatus.Operation was = before.operation();
+        List<String> skipped =
+                Objects.requireNonNullElse(FailoverStatuses.skippedNodes(next, was), List.of());
+        Map<String, String> byReason = new LinkedHashMap<>();
+        if (!plan.isConfirmed() && !skipped.isEmpty()) {
+            byReason.put(
+                    "OutOfService",
+                    "unreachable nodes of %s count as powered off: %s"
+                            .formatted(plan.source(), String.join(", ", skipped)));
+        } else {
+            if (Rule.F.name().equals(FailoverStatuses.rule(next, was))) {
+                byReason.put(
+                        CONFIRMED,
+                        "could not verify that %s had stopped; the requester confirmed it by setting force"
+                                .formatted(plan.source()));
+            }
+            if (!skipped.isEmpty()) {
+                byReason.put(
+                        "HostsPassedOver",
+                        "replica problems accepted for the start on %s: %s"
+                                .formatted(plan.target(), String.join(", ", skipped)));
+            }
+        }
+        Optional.ofNullable(FailoverStatuses.taints(next, was))
+                .map(FailoverStatus.Taints::despite)
+                .filter(groups -> !groups.isEmpty())
+                .ifPresent(
+                        groups ->
+                                byReason.put(
+                                        "TaintsRemoved",
+                                        FORCED_TAINTS + String.join(", ", groups)));
+        // Clients choose their own field manager name, so it is not verified.
+        String through = client == null ? "" : CLIENT_PREFIX + client + ", unverified)";
+        byReason.keySet().stream()
+                .findFirst()
+                .ifPresent(
+                        reason ->
+                                set(
+                                        OVERRIDDEN,
+                                        "True",
+                                        reason,
+                                        String.join("; ", byReason.values()) + through));
     }
 
     private void notRecovered(FailoverPlan plan) {
@@ -254,32 +279,6 @@ final class FailoverConditions {
             set("TaintsRemoved", "False", "Waiting", work.waitsFor());
         } else if (!work.removed().isEmpty()) {
             set("TaintsRemoved", "True", "Removed", String.join(", ", work.removed()));
-        }
-        if (!work.despite().isEmpty()) {
-            overridden(work.despite());
-        }
-    }
-
-    /** Appends the overridden groups, preserving any other override in the condition. */
-    private void overridden(List<String> groups) {
-        String forced = FORCED_TAINTS + String.join(", ", groups);
-        Optional<Condition> before =
-                Optional.ofNullable(all.get(OVERRIDDEN))
-                        .filter(c -> !c.reason().equals("TaintsRemoved"));
-        set(
-                OVERRIDDEN,
-                "True",
-                before.map(Condition::reason).orElse("TaintsRemoved"),
-                before.map(c -> c.message().split("; " + FORCED_TAINTS, 2)[0] + "; " + forced)
-                        .orElse(forced));
-    }
-
-    /** Clients choose their own field manager name, so it is not verified. */
-    private void appendClient(String client) {
-        Condition overridden = all.get(OVERRIDDEN);
-        if (overridden != null && !overridden.message().contains(CLIENT_PREFIX)) {
-            String message = overridden.message() + CLIENT_PREFIX + client + ", unverified)";
-            set(OVERRIDDEN, "True", overridden.reason(), message);
         }
     }
 

@@ -23,6 +23,7 @@ import io.siterecovery.failover.core.failover.Sentences;
 import io.siterecovery.failover.core.failover.VmProgress;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.LossEstimate;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.DataLossText;
@@ -31,6 +32,7 @@ import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.FailoverStatus.Operation;
 import io.siterecovery.model.FailoverStatus.Taints;
+import io.siterecovery.model.ManualCommand;
 import io.siterecovery.model.ResourceJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,9 +85,7 @@ final class FailoverStatuses {
                                 : was == null ? null : was.closedEpoch(),
                         proofFrom(next, was),
                         next instanceof AwaitingOperator a ? a.commands() : null,
-                        next instanceof Granting g
-                                ? g.by().name()
-                                : was == null ? null : was.rule(),
+                        rule(next, was),
                         taints(next, was),
                         waiting(next),
                         refusal == null ? null : refusal.reason(),
@@ -99,7 +99,36 @@ final class FailoverStatuses {
                 result(stored.order(), next, loss),
                 orderedBy(before, progress),
                 heldSeconds(before, next, now),
-                progress.estimate());
+                progress.estimate(),
+                refusal == null ? null : refusal.message(),
+                taintConflict(refusal),
+                manualCommands(next, progress),
+                client(before, progress),
+                before.discardedBytes() != null
+                        ? before.discardedBytes()
+                        : progress.discardedBytes());
+    }
+
+    static @Nullable String client(FailoverStatus before, Progress progress) {
+        return progress.client() != null ? progress.client() : before.forcedThrough();
+    }
+
+    static @Nullable List<ManualCommand> manualCommands(FailoverState next, Progress progress) {
+        List<String> entries =
+                next instanceof AwaitingOperator waiting ? waiting.commands() : progress.commands();
+        return entries.isEmpty()
+                ? null
+                : entries.stream()
+                        .limit(ManualCommand.MAX_LISTED)
+                        .map(ManualCommand::ofEntry)
+                        .toList();
+    }
+
+    private static FailoverStatus.@Nullable TaintConflict taintConflict(@Nullable Refusal refusal) {
+        return refusal != null && refusal.cause() instanceof ReadinessCause.UnsafeTaints unsafe
+                ? new FailoverStatus.TaintConflict(
+                        unsafe.target().name(), unsafe.conflicts(), unsafe.canForce())
+                : null;
     }
 
     /** Adds a hold when it ends, so that estimates can leave it out. */
@@ -128,8 +157,11 @@ final class FailoverStatuses {
         return progress.requestedBy() != null ? progress.requestedBy() : before.orderedBy();
     }
 
-    private static @Nullable List<String> skippedNodes(
-            FailoverState next, @Nullable Operation was) {
+    static @Nullable String rule(FailoverState next, @Nullable Operation was) {
+        return next instanceof Granting g ? g.by().name() : was == null ? null : was.rule();
+    }
+
+    static @Nullable List<String> skippedNodes(FailoverState next, @Nullable Operation was) {
         return next instanceof Granting g && !g.overridden().isEmpty()
                 ? g.overridden()
                 : was == null ? null : was.passedOver();
@@ -168,16 +200,23 @@ final class FailoverStatuses {
         ObjectNode status = stored.fact().status().deepCopy();
         status.set("dataLoss", ResourceJson.write(loss));
         if (stored.state() instanceof Completed completed) {
-            Instant today = stored.order().requestedAt();
-            boolean partial = !completed.plan().notRecovered().isEmpty();
+
             status.put("result", result(stored.order(), completed, loss));
             status.put(
                     "message",
-                    String.valueOf(before.message())
-                            .replace(
-                                    DataLossText.LABEL
-                                            + DataLossText.of(before.dataLoss(), today, partial),
-                                    DataLossText.LABEL + DataLossText.of(loss, today, partial)));
+                    message(
+                            stored.order(),
+                            completed,
+                            loss,
+                            remark(
+                                    completed,
+                                    new Progress(
+                                            Objects.requireNonNullElse(
+                                                    before.virtualMachines(), List.of()),
+                                            null,
+                                            null,
+                                            null,
+                                            ""))));
         }
         return status;
     }
@@ -260,7 +299,7 @@ final class FailoverStatuses {
     static String message(FailoverRequest order, FailoverState state) {
         if (order.isReprotect() && !(state instanceof Failed)) {
             return state instanceof Completed
-                    ? "the replicas are connected; see the group's Reprotecting condition for resync progress"
+                    ? "the replicas are connected; the status of the group shows the progress of the resync"
                     : state instanceof DryRunPassed
                             ? DRY_RUN + "the replicas would be reconnected"
                             : "node agents are reconnecting the replicas";
@@ -281,7 +320,7 @@ final class FailoverStatuses {
             case Closing(var plan, _) -> "fencing " + plan.group().name() + " on " + plan.source();
             case StoppingVms(var plan, _) -> "stopping VMs on " + plan.source();
             case Proving s when s.held() ->
-                    "VMs stopped and replication verified; held until spec.hold is cleared";
+                    "VMs stopped and replication verified; waiting to be released";
             case Proving(var plan, _, _, _) ->
                     "VMs stopped; verifying replication to " + plan.target();
             case AwaitingOperator(var plan, _, var commands, _) ->
@@ -434,7 +473,7 @@ final class FailoverStatuses {
         };
     }
 
-    private static @Nullable Taints taints(FailoverState next, @Nullable Operation was) {
+    static @Nullable Taints taints(FailoverState next, @Nullable Operation was) {
         Optional<TaintRemovalPlan> work =
                 switch (next) {
                     case RemovingTaints s -> Optional.of(s.work());

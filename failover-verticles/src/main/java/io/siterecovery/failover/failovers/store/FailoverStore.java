@@ -22,6 +22,7 @@ import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -143,6 +144,10 @@ public final class FailoverStore {
     /** Whether storing the same state again would change the message or the progress. */
     public boolean wouldChange(Stored stored, FailoverState same, Progress progress) {
         return !message(stored, same, progress).equals(stored.status().message())
+                || !Objects.equals(
+                        FailoverStatuses.manualCommands(same, progress),
+                        stored.status().manualCommands())
+                || (progress.discardedBytes() != null && stored.status().discardedBytes() == null)
                 || (!progress.members().isEmpty()
                         && !progress.members().equals(stored.status().virtualMachines()));
     }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param client the client that set {@code force}, once known
  * @param requestedBy the requester, once an API server has verified the name
  * @param estimate the expected duration; only for a dry run
+ * @param commands what an administrator must run before VMs can stop or start
+ * @param discardedBytes what a repair is approved to discard
  */
 public record Progress(
         List<MemberProgress> members,
@@ -26,7 +28,9 @@ public record Progress(
         String blockedBy,
         @Nullable String client,
         @Nullable String requestedBy,
-        @Nullable Estimate estimate) {
+        @Nullable Estimate estimate,
+        List<String> commands,
+        @Nullable Long discardedBytes) {
 
     public Progress(
             List<MemberProgress> members,
@@ -34,7 +38,7 @@ public record Progress(
             @Nullable String fence,
             @Nullable LossEstimate loss,
             String blockedBy) {
-        this(members, closedEpoch, fence, loss, blockedBy, null, null, null);
+        this(members, closedEpoch, fence, loss, blockedBy, null, null, null, List.of(), null);
     }
 
     public static final Progress NONE = new Progress(List.of(), null, null, null, "");
@@ -42,6 +46,20 @@ public record Progress(
     /** The progress of a request that has not passed preflight yet. */
     public static Progress waiting(String holdup) {
         return new Progress(List.of(), null, null, null, holdup);
+    }
+
+    public Progress discarding(@Nullable Long bytes) {
+        return new Progress(
+                members,
+                closedEpoch,
+                fence,
+                loss,
+                blockedBy,
+                client,
+                requestedBy,
+                estimate,
+                commands,
+                bytes);
     }
 
     public Progress of(Optional<String> user) {
@@ -53,7 +71,9 @@ public record Progress(
                 blockedBy,
                 client,
                 user.orElse(requestedBy),
-                estimate);
+                estimate,
+                commands,
+                discardedBytes);
     }
 
     public static Progress forecast(
@@ -61,6 +81,15 @@ public record Progress(
             Optional<LossEstimate> loss,
             Optional<Estimate> estimate) {
         return new Progress(
-                members, null, null, loss.orElse(null), "", null, null, estimate.orElse(null));
+                members,
+                null,
+                null,
+                loss.orElse(null),
+                "",
+                null,
+                null,
+                estimate.orElse(null),
+                List.of(),
+                null);
     }
 }

@@ -150,7 +150,17 @@ class FailoverStatusesTest {
     void the_status_names_the_client_that_set_force() {
         begin("Admission");
         Progress ordered =
-                new Progress(List.of(), 2L, null, null, "", "kubectl-create", null, null);
+                new Progress(
+                        List.of(),
+                        2L,
+                        null,
+                        null,
+                        "",
+                        "kubectl-create",
+                        null,
+                        null,
+                        List.of(),
+                        null);
         store(new Granting(plan(), CLOSED_AT, Rule.F, LATER), ordered);
         store(new StartingVms(plan(), LATER), ordered);
         assertThat(condition("SafetyOverridden").message())

@@ -4,8 +4,8 @@ import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.fit.Nodes;
@@ -59,7 +59,7 @@ public record GroupObservation(
         List<Site> sites,
         Replication replication,
         DrbdTaints taints,
-        Findings definitions,
+        SyncResult definitions,
         FailoverDurations past,
         DeploymentRestrictions restrictions,
         List<LastTest> tested,
@@ -80,7 +80,7 @@ public record GroupObservation(
             List<Site> sites,
             Replication replication,
             DrbdTaints taints,
-            Findings definitions,
+            SyncResult definitions,
             FailoverDurations past,
             DeploymentRestrictions restrictions,
             List<LastTest> tested) {
@@ -280,7 +280,7 @@ public record GroupObservation(
             Optional<ObservedOwnership> owned,
             List<Site> shown,
             Replication replicas,
-            Findings found) {
+            SyncResult found) {
         return new GroupObservation(
                 moment,
                 deployment,
@@ -303,7 +303,7 @@ public record GroupObservation(
     }
 
     /** Whether one of the VMs needs the object of the finding. */
-    private boolean concerns(Finding finding, Set<String> vms) {
+    private boolean concerns(SyncProblem finding, Set<String> vms) {
         ObjectRef id = finding.id();
         return sites.stream()
                 .flatMap(site -> site.members().stream())

@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.group.reachability;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.network.Listing;
@@ -196,8 +196,8 @@ public final class IncludedResources {
      * What comparing the objects does not show: missing permissions and kinds, and copies that the
      * other site does not serve.
      */
-    public List<Finding> findings() {
-        List<Finding> findings = new ArrayList<>();
+    public List<SyncProblem> findings() {
+        List<SyncProblem> findings = new ArrayList<>();
         for (ClusterId site : List.of(from, to)) {
             List<ResourceKind> forbidden =
                     features.watchedKinds().stream()
@@ -208,7 +208,7 @@ public final class IncludedResources {
                             .toList();
             if (!forbidden.isEmpty()) {
                 findings.add(
-                        new Finding.Missing(
+                        new SyncProblem.Missing(
                                 id(ResourceKind.PROTECTION_GROUP, observed.group().name()),
                                 "lacks its network resources, because the control plane may not watch %s on %s. Apply rbac-network.yaml there"
                                         .formatted(
@@ -227,10 +227,10 @@ public final class IncludedResources {
         return findings;
     }
 
-    private Optional<Finding> problem(ResourceKind kind, String name) {
+    private Optional<SyncProblem> problem(ResourceKind kind, String name) {
         if (target.of(kind).state() == Listing.State.NOT_INSTALLED) {
             return Optional.of(
-                    new Finding.Missing(
+                    new SyncProblem.Missing(
                             id(kind, name),
                             "cannot be synced, because %s does not serve %s. Install its CRD there"
                                     .formatted(to, kind.qualified()),
@@ -239,7 +239,7 @@ public final class IncludedResources {
         return target.of(kind)
                 .get(name)
                 .flatMap(copy -> notServed(kind, copy))
-                .map(why -> new Finding.Missing(id(kind, name), why, false));
+                .map(why -> new SyncProblem.Missing(id(kind, name), why, false));
     }
 
     private Optional<String> notServed(ResourceKind kind, JsonNode copy) {

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.group.reachability;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.network.AddedAnnotations;
@@ -46,7 +46,7 @@ public final class KeptAddresses {
     private final SiteObjects target;
     private final boolean enabled;
     private final Map<ObjectRef, Map<String, String>> requests = new HashMap<>();
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<SyncProblem> findings = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
 
     public KeptAddresses(GroupObservation observed, ClusterId from) {
@@ -94,7 +94,7 @@ public final class KeptAddresses {
     }
 
     /** Addresses that could be kept once a user has fixed something. */
-    public List<Finding> findings() {
+    public List<SyncProblem> findings() {
         return findings;
     }
 
@@ -167,7 +167,7 @@ public final class KeptAddresses {
                             obstacle.ifPresent(
                                     why ->
                                             findings.add(
-                                                    new Finding.Missing(
+                                                    new SyncProblem.Missing(
                                                             id,
                                                             (isUsers
                                                                             ? "requests an address that it cannot get: "

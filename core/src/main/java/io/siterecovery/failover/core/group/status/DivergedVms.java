@@ -13,16 +13,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sums up, for each VM, the data that {@code pgctl reprotect} would discard. */
-final class DivergedVms {
+public final class DivergedVms {
 
     private final GroupObservation observed;
     private final Optional<SplitBrainRepair> repair;
     private final List<Difference> differences;
 
-    DivergedVms(GroupObservation observed) {
+    public DivergedVms(GroupObservation observed) {
         this.observed = observed;
         // A quorum cluster that was restored from a backup may name a former active site.
         this.repair =
@@ -45,6 +46,26 @@ final class DivergedVms {
      */
     List<Difference> differences() {
         return differences;
+    }
+
+    /** Null if nothing has diverged, or DRBD has not reported how much. */
+    public @Nullable Long totalBytes() {
+        if (!differences.isEmpty()) {
+            return differences.stream().mapToLong(Difference::bytes).sum();
+        }
+        return repair.map(SplitBrainRepair::diverged)
+                .filter(disks -> !disks.isEmpty())
+                .map(DivergedVms::bytes)
+                .orElse(null);
+    }
+
+    boolean includes(String resource) {
+        return Stream.concat(
+                        repair.stream()
+                                .flatMap(found -> found.diverged().stream())
+                                .map(DivergedVms::resource),
+                        differences.stream().map(Difference::resource))
+                .anyMatch(resource::equals);
     }
 
     /** Empty if no replicas are StandAlone. */

@@ -7,40 +7,48 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Reports VMs that ran at both sites at the same time.
  *
  * <p>If DRBD allowed two Primaries, both instances wrote to one disk, and the replicas still agree.
- * Nothing else shows the damage, so the report stays until the VM is restarted.
+ * Nothing else shows the damage, so the condition stays until the VM is restarted, and the record
+ * stays for good.
  */
 record DoubleRuns(GroupObservation seen) {
 
     private static final String REASON = "RanAtBothSites";
-    private static final String PREDICATE = " ran at both sites at the same time";
     private static final String ADVICE =
-            PREDICATE
-                    + ", so the disks may be corrupted. Restart the VMs and check their file systems";
+            " ran at both sites at the same time, so the disks may be corrupted. Restart the VMs and check their file systems";
 
-    /**
-     * @param before the group's present conditions of type {@code SplitBrainSuspected}
-     */
-    Optional<Condition> report(List<Condition> before) {
-        Set<String> vms = now();
-        before.stream()
-                .filter(old -> old.reason().equals(REASON))
-                .forEach(
-                        old ->
-                                Stream.of(old.message().split(PREDICATE, 2)[0].split(", ", -1))
-                                        .filter(vm -> !wasRestarted(vm, old))
-                                        .forEach(vms::add));
+    /** The last double run of each VM that has had one. */
+    Map<String, DoubleRun> all() {
+        Map<String, DoubleRun> runs = new StoredIncidents(seen).doubleRuns();
+        runs.replaceAll(
+                (vm, run) ->
+                        new DoubleRun(run.at(), run.restarted() || wasRestarted(vm, run.at())));
+        now().forEach(
+                        vm ->
+                                runs.merge(
+                                        vm,
+                                        new DoubleRun(seen.now(), false),
+                                        (old, fresh) -> old.restarted() ? fresh : old));
+        return runs;
+    }
+
+    Optional<Condition> report() {
+        List<String> vms =
+                all().entrySet().stream()
+                        .filter(run -> !run.getValue().restarted())
+                        .map(Map.Entry::getKey)
+                        .toList();
         return vms.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -92,8 +100,7 @@ record DoubleRuns(GroupObservation seen) {
                 .isPresent();
     }
 
-    private boolean wasRestarted(String vm, Condition reported) {
-        Instant since = Objects.requireNonNullElse(reported.lastTransitionTime(), seen.now());
+    private boolean wasRestarted(String vm, Instant since) {
         return active().filter(
                         site ->
                                 member(site, vm)

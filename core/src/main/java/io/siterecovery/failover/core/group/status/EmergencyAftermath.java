@@ -21,12 +21,13 @@ import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.Resync;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -35,15 +36,11 @@ import java.util.stream.Stream;
  */
 final class EmergencyAftermath {
 
-    static final String SPLIT_BRAIN = "SplitBrainSuspected";
-    static final String REPROTECTING = "Reprotecting";
-
-    /** Ends the list of VMs in a stored message. Messages from earlier releases also contain it. */
-    private static final String END_OF_NAMES = " ran although ";
+    static final String SPLIT_BRAIN = ConditionType.SPLIT_BRAIN_SUSPECTED.type();
+    static final String REPROTECTING = ConditionType.REPROTECTING.type();
 
     private static final String RAN_ELSEWHERE =
-            END_OF_NAMES
-                    + "the other site is active; data written there is not on the active site's disks";
+            " ran although the other site is active; data written there is not on the active site's disks";
 
     private static final String RAN_ELSEWHERE_REASON = "RanElsewhere";
 
@@ -159,10 +156,8 @@ final class EmergencyAftermath {
     /**
      * Names the VMs whose disks have diverged, or that have used their disks at the standby site,
      * until the replicas agree again.
-     *
-     * @param before the present conditions of the group's object
      */
-    Condition splitBrain(List<Condition> before) {
+    Condition splitBrain() {
         if (isFrozen(observed)) {
             return condition(
                     SPLIT_BRAIN,
@@ -192,16 +187,15 @@ final class EmergencyAftermath {
                             + String.join(", ", divergences)
                             + ". To repair it, see the Reprotecting condition");
         }
-        List<Condition> reported = reported(before);
-        Optional<Condition> doubleRuns = new DoubleRuns(observed).report(reported);
+
+        Optional<Condition> doubleRuns = new DoubleRuns(observed).report();
         if (doubleRuns.isPresent()) {
             return doubleRuns.get();
         }
-        TreeSet<String> ran = new TreeSet<>(runningElsewhere(observed));
-        boolean agreed = health.state() == Health.State.HEALTHY;
-        if (!ran.isEmpty() || !agreed) {
-            ran.addAll(previouslyReported(reported));
-        }
+        List<String> ran =
+                ranElsewhere().entrySet().stream()
+                        .map(vm -> vm.getKey() + " on " + vm.getValue())
+                        .toList();
         return ran.isEmpty()
                 ? condition(SPLIT_BRAIN, "False", "OneSide", "")
                 : condition(
@@ -209,6 +203,16 @@ final class EmergencyAftermath {
                         "True",
                         RAN_ELSEWHERE_REASON,
                         String.join(", ", ran) + RAN_ELSEWHERE);
+    }
+
+    /** The standby site by VM, for those that have run there since the replicas last agreed. */
+    Map<String, String> ranElsewhere() {
+        Map<String, String> ran = new TreeMap<>(runningElsewhere(observed));
+        if (diverged.repair().filter(repair -> !repair.diverged().isEmpty()).isEmpty()
+                && (!ran.isEmpty() || health.state() != Health.State.HEALTHY)) {
+            new StoredIncidents(observed).ranElsewhere().forEach(ran::putIfAbsent);
+        }
+        return ran;
     }
 
     private static String described(String vm, DivergedData data) {
@@ -221,39 +225,16 @@ final class EmergencyAftermath {
     }
 
     /**
-     * VMs that earlier conditions name, from all objects of the group. They may have been stopped
-     * since, and would no longer be found as running.
-     */
-    private static List<String> previouslyReported(List<Condition> reported) {
-        return reported.stream()
-                .filter(c -> c.reason().equals(RAN_ELSEWHERE_REASON))
-                .map(c -> c.message().split(END_OF_NAMES, 2)[0])
-                .flatMap(names -> Stream.of(names.split(", ", -1)))
-                .toList();
-    }
-
-    private List<Condition> reported(List<Condition> before) {
-        Stream<Condition> ofSites =
-                observed.sites().stream()
-                        .flatMap(site -> site.copy().stream())
-                        .map(copy -> copy.status().conditions())
-                        .flatMap(conditions -> Stream.ofNullable(conditions).flatMap(List::stream));
-        return Stream.concat(before.stream(), ofSites)
-                .filter(c -> c.type().equals(SPLIT_BRAIN))
-                .toList();
-    }
-
-    /**
      * VMs that run at the standby site. After a power cut its API server still shows them as
      * running, so DRBD has to confirm it.
      */
-    static List<String> runningElsewhere(GroupObservation observed) {
+    static Map<String, String> runningElsewhere(GroupObservation observed) {
         Optional<ClusterId> holder = observed.activeSite();
         if (holder.isEmpty() || isFrozen(observed)) {
-            return List.of();
+            return Map.of();
         }
         MisplacedMembers misplaced = new MisplacedMembers(observed);
-        List<String> running = new ArrayList<>();
+        Map<String, String> running = new TreeMap<>();
         for (Site site : observed.sites()) {
             if (!site.cluster().equals(holder.get()) && site.known()) {
                 site.members().stream()
@@ -261,7 +242,7 @@ final class EmergencyAftermath {
                         .filter(m -> !misplaced.includes(site, m))
                         .filter(m -> canWrite(observed, site, m))
                         .map(Member::name)
-                        .forEach(name -> running.add(name + " on " + site.cluster()));
+                        .forEach(name -> running.put(name, site.cluster().name()));
             }
         }
         return running;

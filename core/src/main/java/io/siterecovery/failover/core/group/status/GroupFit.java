@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Demand.Ignored;
 import io.siterecovery.failover.core.fit.StartCheck;
@@ -31,7 +31,7 @@ public record GroupFit(GroupObservation observed) {
 
     /** Checks with the quota that the last sync has read. Pods are read only for a request. */
     public StartCheck check(ClusterId target) {
-        Findings found = observed.definitions();
+        SyncResult found = observed.definitions();
         boolean current =
                 found.site().filter(target::equals).isPresent()
                         && SyncDirection.of(observed)

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.group.status;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.diagnosis.RiskRecord;
 import io.siterecovery.failover.core.failover.MissingPrerequisite;
 import io.siterecovery.failover.core.failover.Observation.Power;
@@ -11,6 +11,8 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.StopObstacles;
+import io.siterecovery.failover.core.findings.GroupFindings;
+import io.siterecovery.failover.core.findings.ReportedGroup;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
@@ -35,10 +37,12 @@ import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.group.power.StuckVms;
 import io.siterecovery.failover.core.group.reachability.ReachableCondition;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ManualCommand;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
@@ -53,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the status of each of a group's ProtectionGroup objects. */
@@ -84,7 +89,7 @@ public final class GroupReport {
     private @Nullable List<Condition> shared;
 
     /** The current sync target and the findings for it. */
-    private record SyncState(Optional<ClusterId> at, Findings found) {}
+    private record SyncState(Optional<ClusterId> at, SyncResult found) {}
 
     public GroupReport(GroupObservation observed) {
         this.observed = observed;
@@ -97,8 +102,9 @@ public final class GroupReport {
         this.startResources = new StartResources(observed);
         this.unmoved = UnrecoveredVms.of(observed, startResources);
         this.diverged = new DivergedVms(observed);
-        this.memberStatuses = new MemberStatuses(observed, replication, unmoved, diverged);
         this.siteLoss = new SiteLossConditions(observed);
+        this.memberStatuses =
+                new MemberStatuses(observed, replication, unmoved, diverged, siteLoss);
     }
 
     /** The validation errors at the active site; empty while that site is unreachable. */
@@ -127,32 +133,37 @@ public final class GroupReport {
 
     /** The status of a ProtectionGroup object that does not define a valid group. */
     public static ProtectionGroupStatus ofInvalid(
-            String why, List<UnprotectedVm> unprotected, long generation, Instant now) {
+            GroupId group,
+            String why,
+            List<UnprotectedVm> unprotected,
+            long generation,
+            Instant now) {
         Condition failed = condition("ValidationFailed", "True", "InvalidConfiguration", why);
         return new ProtectionGroupStatus(
-                generation,
-                "Failed",
-                0,
-                null,
-                "unknown",
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                List.of(
-                        new Condition(
-                                failed.type(),
-                                failed.status(),
-                                failed.reason(),
-                                failed.message(),
-                                now,
-                                generation)),
-                null,
-                null,
-                unprotected.isEmpty() ? null : unprotected);
+                        generation,
+                        "Failed",
+                        0,
+                        null,
+                        "unknown",
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        List.of(
+                                new Condition(
+                                        failed.type(),
+                                        failed.status(),
+                                        failed.reason(),
+                                        failed.message(),
+                                        now,
+                                        generation)),
+                        null,
+                        null,
+                        unprotected.isEmpty() ? null : unprotected)
+                .withFindings(List.of(GroupFindings.invalid(group, why).withSince(now)));
     }
 
     /**
@@ -277,7 +288,7 @@ public final class GroupReport {
             Optional<ClusterId> at = SyncDirection.of(observed).map(Direction::to);
             // Findings are stale once their site is no longer the sync target.
             boolean current = at.isPresent() && observed.definitions().site().equals(at);
-            known = new SyncState(at, current ? observed.definitions() : Findings.NONE);
+            known = new SyncState(at, current ? observed.definitions() : SyncResult.NONE);
             syncState = known;
         }
         return known;
@@ -379,28 +390,66 @@ public final class GroupReport {
                         .and(invalidEdits(copy));
         ProtectionGroupStatus before = copy.status();
         Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
-        List<MemberStatus> members = memberStatuses.of(site, before);
+        List<MemberStatus> members = memberStatuses.of(site, primarySite().orElse(site), before);
         DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
-        return new ProtectionGroupStatus(
-                copy.meta().generation(),
-                validation.faults().isEmpty() ? "Active" : "Failed",
-                validation.validMembers(),
-                replicationType(copy.spec()),
-                memberStatuses.currentState(site),
-                healthValue(health()),
-                replication.syncState(),
-                warnings(validation),
-                observed.activeSite().map(ClusterId::name).orElse(null),
-                ownership.map(Ownership::epoch).orElse(null),
-                members.isEmpty() ? null : members,
-                risk,
-                conditions(validation, before, copy.meta().generation()),
-                tests.last().orElse(null),
-                RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
-                unprotected(),
-                observed.quorumClusterListed()
-                        ? observed.planStage().orElse(null)
-                        : before.planStage());
+        ProtectionGroupStatus status =
+                new ProtectionGroupStatus(
+                        copy.meta().generation(),
+                        validation.faults().isEmpty() ? "Active" : "Failed",
+                        validation.validMembers(),
+                        replicationType(copy.spec()),
+                        memberStatuses.currentState(site),
+                        healthValue(health()),
+                        dataState(risk),
+                        warnings(validation),
+                        observed.activeSite().map(ClusterId::name).orElse(null),
+                        ownership.map(Ownership::epoch).orElse(null),
+                        members.isEmpty() ? null : members,
+                        risk,
+                        conditions(validation, before, copy.meta().generation()),
+                        tests.last().orElse(null),
+                        RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
+                        unprotected(),
+                        observed.quorumClusterListed()
+                                ? observed.planStage().orElse(null)
+                                : before.planStage(),
+                        null);
+        return status.withFindings(
+                GroupFindings.of(
+                        new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),
+                        context(),
+                        before.findings()));
+    }
+
+    /**
+     * Replication can be degraded although the standby site has every write, as when the VMs cannot
+     * write.
+     */
+    private String dataState(@Nullable DataAtRisk risk) {
+        String state = replication.syncState();
+        boolean complete =
+                risk != null
+                        && risk.bytes() == 0
+                        && !Boolean.TRUE.equals(risk.unknown())
+                        && diverged.repair().isEmpty()
+                        && diverged.differences().isEmpty();
+        return state.equals("OutOfSync") && complete ? "InSync" : state;
+    }
+
+    private GroupFindings.Context context() {
+        Optional<ReplicaRebuild.Report> rebuild = ReplicaRebuild.of(observed);
+        return new GroupFindings.Context(
+                sites.stream().map(ClusterId::name).toList(),
+                observed.sites().stream()
+                        .filter(site -> !site.known())
+                        .map(site -> site.cluster().name())
+                        .collect(Collectors.toSet()),
+                rebuild.map(ReplicaRebuild.Report::disks).orElse(List.of()),
+                rebuild.stream()
+                        .flatMap(report -> report.commands().stream())
+                        .map(command -> new ManualCommand(null, command))
+                        .toList(),
+                observed.now());
     }
 
     /** Every object reports them, because pgctl and the console show only one. */
@@ -443,7 +492,7 @@ public final class GroupReport {
                                 String.join("; ", validation.faults())));
         fresh.addAll(shared());
         new OwnershipConditions(observed).stopped(old).ifPresent(fresh::add);
-        fresh.add(new EmergencyAftermath(observed, health(), diverged).splitBrain(old));
+        fresh.add(new EmergencyAftermath(observed, health(), diverged).splitBrain());
         return GroupConditions.merge(fresh, old, generation, observed.now());
     }
 

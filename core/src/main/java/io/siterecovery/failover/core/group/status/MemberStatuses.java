@@ -12,11 +12,15 @@ import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.power.PowerPolicy;
 import io.siterecovery.failover.core.group.power.WaitingVms;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.ResourceOutlook;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,12 +33,17 @@ final class MemberStatuses {
     private final ReplicationHealth replication;
     private final UnrecoveredVms unmoved;
     private final DivergedVms diverged;
+    private final SiteLossConditions siteLoss;
+    private final VmAvailability availability;
 
     MemberStatuses(
             GroupObservation observed,
             ReplicationHealth replication,
             UnrecoveredVms unmoved,
-            DivergedVms diverged) {
+            DivergedVms diverged,
+            SiteLossConditions siteLoss) {
+        this.siteLoss = siteLoss;
+        this.availability = new VmAvailability(observed);
         this.observed = observed;
         this.replication = replication;
         this.unmoved = unmoved;
@@ -44,31 +53,37 @@ final class MemberStatuses {
     /**
      * @param before the stored status of the group's object
      */
-    List<MemberStatus> of(Site site, ProtectionGroupStatus before) {
+    List<MemberStatus> of(Site site, Site home, ProtectionGroupStatus before) {
         WaitingVms waiting = PowerPolicy.waiting(observed, site);
         Indexed<MemberStatus> stored = Indexed.by(MemberStatus::name, members(before).toList());
-        ReplicaNodes replicas = new ReplicaNodes(observed.replication(), site.cluster());
-        LauncherSizes sizes = new LauncherSizes(observed);
+        Shared shared =
+                new Shared(
+                        home,
+                        waiting,
+                        new ReplicaNodes(observed.replication(), site.cluster()),
+                        new LauncherSizes(observed),
+                        new DoubleRuns(observed).all(),
+                        new EmergencyAftermath(observed, replication.verdict(), diverged)
+                                .ranElsewhere(),
+                        siteLoss.byPvc());
         return site.members().stream()
-                .map(
-                        m ->
-                                member(
-                                        site.cluster(),
-                                        m,
-                                        waiting,
-                                        replicas,
-                                        sizes,
-                                        stored.with(m.name())))
+                .map(m -> member(site.cluster(), m, shared, stored.with(m.name())))
                 .toList();
     }
 
-    private MemberStatus member(
-            ClusterId site,
-            Member member,
+    /** What is computed once for all members. */
+    private record Shared(
+            Site home,
             WaitingVms waiting,
             ReplicaNodes replicas,
             LauncherSizes sizes,
-            List<MemberStatus> before) {
+            Map<String, DoubleRun> doubleRuns,
+            Map<String, String> ranElsewhere,
+            Map<String, ResourceOutlook> byPvc) {}
+
+    private MemberStatus member(
+            ClusterId site, Member member, Shared shared, List<MemberStatus> before) {
+        WaitingVms waiting = shared.waiting();
         List<VolumeStatus> old =
                 before.stream()
                         .flatMap(m -> m.volumes() == null ? Stream.of() : m.volumes().stream())
@@ -81,17 +96,44 @@ final class MemberStatuses {
                             case DOWN -> waiting.has(member) ? "Waiting" : "Stopped";
                             case BETWEEN -> member.vm().get().halted() ? "Stopping" : "Starting";
                         };
-        List<VolumeStatus> volumes = replication.volumes(site, member.name(), old);
+        List<VolumeStatus> volumes =
+                replication.volumes(site, member.name(), old).stream()
+                        .map(volume -> withStandby(volume, shared.byPvc().get(volume.pvc())))
+                        .toList();
         DivergedData oldDivergence =
                 before.stream().findFirst().map(MemberStatus::divergence).orElse(null);
         Optional<String> left = unmoved.why(member.name());
         return new MemberStatus(
                 member.name(),
                 left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state,
-                left.or(() -> waiting.reason(member)).orElse(reason(member, state, replicas)),
+                left.or(() -> waiting.reason(member))
+                        .or(() -> availability.writeObstacle(site, member.name()))
+                        .orElse(reason(member, state, shared.replicas())),
                 volumes.isEmpty() ? null : volumes,
                 diverged.of(member.name(), oldDivergence).orElse(null),
-                sizes.toStore(member.name()).orElse(null));
+                shared.sizes().toStore(member.name()).orElse(null),
+                availability.of(shared.home(), member.name()),
+                shared.doubleRuns().get(member.name()),
+                shared.ranElsewhere().get(member.name()));
+    }
+
+    private VolumeStatus withStandby(VolumeStatus volume, @Nullable ResourceOutlook outlook) {
+        if (outlook == null) {
+            return volume.withStandby("Unknown", null);
+        }
+        Optional<ResourceOutlook.Lag> lag = outlook.lag();
+        Instant lastInSync = lag.flatMap(ResourceOutlook.Lag::lastInSync).orElse(null);
+        if (diverged.includes(String.valueOf(volume.drbdResource()))) {
+            return volume.withStandby("Diverged", lastInSync);
+        }
+        return volume.withStandby(
+                lag.map(
+                                behind ->
+                                        !behind.interrupted()
+                                                ? "Asynchronous"
+                                                : outlook.isInterrupted() ? "Behind" : "Unknown")
+                        .orElse("InSync"),
+                lastInSync);
     }
 
     private static Stream<MemberStatus> members(ProtectionGroupStatus status) {

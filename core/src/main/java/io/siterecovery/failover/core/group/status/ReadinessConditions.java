@@ -2,8 +2,8 @@ package io.siterecovery.failover.core.group.status;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
-import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Readiness;
 import io.siterecovery.failover.core.failover.Refusal;
@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,12 +36,12 @@ import java.util.stream.Collectors;
  */
 record ReadinessConditions(
         GroupObservation observed,
-        Findings found,
+        SyncResult found,
         List<String> warnings,
         Supplier<Optional<String>> failure) {
 
-    private static final String READY = "ReadyForFailover";
-    private static final String SYNCED = "Synced";
+    private static final String READY = ConditionType.READY_FOR_FAILOVER.type();
+    private static final String SYNCED = ConditionType.SYNCED.type();
 
     /**
      * @param ordered returns the preflight input for a failover to the given site
@@ -200,7 +201,7 @@ record ReadinessConditions(
                             + ": "
                             + String.join(
                                     "; ",
-                                    found.findings().stream().map(Findings::described).toList()));
+                                    found.findings().stream().map(SyncResult::described).toList()));
         }
         return found.compared()
                 ? condition(
@@ -215,12 +216,12 @@ record ReadinessConditions(
                 : condition(SYNCED, "Unknown", "Copying", "syncing resources to " + site);
     }
 
-    private static boolean isNotCopied(Finding finding) {
+    private static boolean isNotCopied(SyncProblem finding) {
         ResourceKind kind = finding.id().kind();
         return finding.prevents()
                 || ((ResourceKind.NETWORKING.contains(kind)
                                 || kind.equals(ResourceKind.PROTECTION_GROUP))
-                        && (finding instanceof Finding.Missing
-                                || finding instanceof Finding.Refused));
+                        && (finding instanceof SyncProblem.Missing
+                                || finding instanceof SyncProblem.Refused));
     }
 }

@@ -76,7 +76,16 @@ public final class ReplicaRebuild {
                         .toList();
     }
 
+    /**
+     * @param disks the progress of each disk, or what prevents any
+     */
+    record Report(Condition condition, List<String> disks, List<String> commands) {}
+
     public static Optional<Condition> condition(GroupObservation observed) {
+        return of(observed).map(Report::condition);
+    }
+
+    static Optional<Report> of(GroupObservation observed) {
         return observed.activeSite()
                 .flatMap(observed::site)
                 .flatMap(
@@ -92,10 +101,10 @@ public final class ReplicaRebuild {
                                                 standby ->
                                                         new ReplicaRebuild(
                                                                         observed, active, standby)
-                                                                .condition()));
+                                                                .report()));
     }
 
-    private Optional<Condition> condition() {
+    private Optional<Report> report() {
         List<Progress> all =
                 observed.replication().volumes().stream()
                         .flatMap(
@@ -116,11 +125,9 @@ public final class ReplicaRebuild {
                 "%s was replaced, and %d of %d disks are not replicated to it yet."
                         .formatted(standby.cluster(), open.size(), all.size());
         if (nodes.isEmpty()) {
-            return report(
-                    "AgentsMissing",
-                    List.of(
-                            summary
-                                    + " No node agent is reporting from it; install the node agents"));
+            String message =
+                    summary + " No node agent is reporting from it; install the node agents";
+            return report("AgentsMissing", List.of(message), List.of(message), List.of());
         }
         List<Progress> shown = open.stream().limit(MAX_DISKS).toList();
         List<String> commands = commands(shown);
@@ -131,9 +138,13 @@ public final class ReplicaRebuild {
                                 ? " Failover to it is possible once they are synced"
                                 : " Run these commands where the LINSTOR client is installed. The new nodes must"
                                         + " be LINSTOR satellites before replicas are created on them"));
-        shown.forEach(disk -> lines.add(disk.volume().describe() + ": " + describe(disk)));
+        List<String> disks =
+                shown.stream()
+                        .map(disk -> disk.volume().describe() + ": " + describe(disk))
+                        .toList();
+        lines.addAll(disks);
         lines.addAll(commands);
-        return report(open.getFirst().stage().reason, lines);
+        return report(open.getFirst().stage().reason, lines, disks, commands);
     }
 
     private Stage stage(GroupVolume volume, String resource) {
@@ -286,8 +297,13 @@ public final class ReplicaRebuild {
         return PLAIN_NAME.matcher(name).matches();
     }
 
-    private static Optional<Condition> report(String reason, List<String> lines) {
+    private static Optional<Report> report(
+            String reason, List<String> lines, List<String> disks, List<String> commands) {
         return Optional.of(
-                GroupConditions.condition(CONDITION, "False", reason, String.join("\n", lines)));
+                new Report(
+                        GroupConditions.condition(
+                                CONDITION, "False", reason, String.join("\n", lines)),
+                        disks,
+                        commands));
     }
 }

@@ -5,10 +5,12 @@ import static io.siterecovery.failover.core.group.model.GroupConditions.conditio
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.ResourceOutlook;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,11 @@ public final class SiteLossConditions {
             outlook().ifPresent(known -> remarks.add(known.ready().message()));
         }
         return remarks;
+    }
+
+    /** Empty while the group has no active site. */
+    Map<String, ResourceOutlook> byPvc() {
+        return outlook().map(SiteLossOutlook::byPvc).orElse(Map.of());
     }
 
     private Optional<SiteLossOutlook> outlook() {

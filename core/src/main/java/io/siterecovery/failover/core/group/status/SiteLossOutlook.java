@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.group.status;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.MissingPrerequisite;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -18,6 +19,7 @@ import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.ResourceOutlook;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.util.HashMap;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SiteLossOutlook {
 
-    static final String READY = "ReadyForEmergency";
-    static final String TOLERATES = "ToleratesStandbyLoss";
+    static final String READY = ConditionType.READY_FOR_EMERGENCY.type();
+    static final String TOLERATES = ConditionType.TOLERATES_STANDBY_LOSS.type();
 
     private final GroupObservation observed;
     private final Site active;
@@ -86,6 +88,12 @@ public final class SiteLossOutlook {
         return replication.volumes().isEmpty()
                 ? null
                 : DataLossExposure.of(resources, unresolved().findAny().isEmpty(), before);
+    }
+
+    Map<String, ResourceOutlook> byPvc() {
+        Map<String, ResourceOutlook> byPvc = new HashMap<>();
+        resources.forEach(one -> one.pvcs().forEach(pvc -> byPvc.put(pvc, one)));
+        return byPvc;
     }
 
     public Condition ready() {
@@ -176,6 +184,24 @@ public final class SiteLossOutlook {
                     Forecast.of(
                             Emergency.NOT_RECOVERABLE,
                             standby.cluster() + " is missing " + missing.what()));
+        }
+        SyncResult synced = observed.definitions();
+        if (!synced.preventing(standby.cluster()).isEmpty()) {
+            for (String vm : members()) {
+                observed.of(Set.of(vm))
+                        .definitions()
+                        .preventing(standby.cluster())
+                        .forEach(
+                                problem ->
+                                        vms.add(
+                                                List.of(vm),
+                                                Forecast.of(
+                                                        Emergency.NOT_RECOVERABLE,
+                                                        "on %s, %s"
+                                                                .formatted(
+                                                                        standby.cluster(),
+                                                                        problem))));
+            }
         }
         for (Obstacle obstacle : new GroupFit(observed).check(standby.cluster()).obstacles()) {
             if (!elsewhere.contains(obstacle.vm())) {

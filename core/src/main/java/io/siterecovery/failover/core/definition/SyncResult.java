@@ -17,31 +17,32 @@ import java.util.stream.Stream;
  * @param waiting why VMs could not start there immediately even though all resources are synced
  * @param quota of the namespace there
  */
-public record Findings(
+public record SyncResult(
         Optional<ClusterId> site,
         boolean compared,
         int count,
-        List<Finding> findings,
+        List<SyncProblem> findings,
         List<String> waiting,
         RemainingQuota quota) {
 
-    public static final Findings NONE = new Findings(Optional.empty(), false, 0, List.of());
+    public static final SyncResult NONE = new SyncResult(Optional.empty(), false, 0, List.of());
 
-    public Findings(Optional<ClusterId> site, boolean compared, int count, List<Finding> findings) {
+    public SyncResult(
+            Optional<ClusterId> site, boolean compared, int count, List<SyncProblem> findings) {
         this(site, compared, count, findings, List.of(), RemainingQuota.UNLIMITED);
     }
 
-    public Findings {
+    public SyncResult {
         findings = List.copyOf(findings);
         waiting = List.copyOf(waiting);
     }
 
-    public Findings with(List<String> vmsWaiting, RemainingQuota left) {
-        return new Findings(site, compared, count, findings, vmsWaiting, left);
+    public SyncResult with(List<String> vmsWaiting, RemainingQuota left) {
+        return new SyncResult(site, compared, count, findings, vmsWaiting, left);
     }
 
-    public Findings and(List<Finding> more) {
-        return new Findings(
+    public SyncResult and(List<SyncProblem> more) {
+        return new SyncResult(
                 site,
                 compared,
                 count,
@@ -53,12 +54,12 @@ public record Findings(
     /**
      * @param listed whether all resources that have to be compared are known
      */
-    public Findings comparedIf(boolean listed) {
-        return new Findings(site, compared && listed, count, findings, waiting, quota);
+    public SyncResult comparedIf(boolean listed) {
+        return new SyncResult(site, compared && listed, count, findings, waiting, quota);
     }
 
-    public Findings of(Predicate<Finding> which) {
-        return new Findings(
+    public SyncResult of(Predicate<SyncProblem> which) {
+        return new SyncResult(
                 site, compared, count, findings.stream().filter(which).toList(), waiting, quota);
     }
 
@@ -66,27 +67,30 @@ public record Findings(
     public List<String> preventing(ClusterId at) {
         return site.filter(at::equals).isEmpty()
                 ? List.of()
-                : findings.stream().filter(Finding::prevents).map(Findings::described).toList();
+                : findings.stream()
+                        .filter(SyncProblem::prevents)
+                        .map(SyncResult::described)
+                        .toList();
     }
 
-    public static String described(Finding finding) {
+    public static String described(SyncProblem finding) {
         return switch (finding) {
-            case Finding.Missing(var id, var why, _) -> id + " " + why;
-            case Finding.Refused(var id, var why, _) -> id + " was rejected: " + why;
-            case Finding.Orphaned(var id, var why) -> id + " " + why;
-            case Finding.Drifted(var id, var differences) ->
+            case SyncProblem.Missing(var id, var why, _) -> id + " " + why;
+            case SyncProblem.Refused(var id, var why, _) -> id + " was rejected: " + why;
+            case SyncProblem.Orphaned(var id, var why) -> id + " " + why;
+            case SyncProblem.Drifted(var id, var differences) ->
                     id + ": " + String.join(", ", differences);
-            case Finding.Adapted(var id, var differences) ->
+            case SyncProblem.Adapted(var id, var differences) ->
                     id + " is modified by the cluster on write: " + String.join(", ", differences);
-            case Finding.ChangedBack(var id, var differences, _) ->
+            case SyncProblem.ChangedBack(var id, var differences, _) ->
                     id
                             + " is reverted by another tool after every sync: "
                             + String.join(", ", differences);
-            case Finding.Contested(var id, var differences) ->
+            case SyncProblem.Contested(var id, var differences) ->
                     ("%s was changed at both sites. Annotate the version to discard with"
                                     + " %s=true. Differences: %s")
                             .formatted(id, ApiGroups.ADOPT, String.join(", ", differences));
-            case Finding.UnsyncedEdit(var id, var way, var differences) ->
+            case SyncProblem.UnsyncedEdit(var id, var way, var differences) ->
                     ("%s has an edit on %s that was never synced to %s, so it is not overwritten: %s. Make"
                                     + " the same edit on %s, or discard it by annotating the object on %s with %s=true")
                             .formatted(
@@ -97,11 +101,11 @@ public record Findings(
                                     way.from(),
                                     way.to(),
                                     ApiGroups.ADOPT);
-            case Finding.InUse(var id, var way) ->
+            case SyncProblem.InUse(var id, var way) ->
                     ("%s differs from the version on %s but is not overwritten, because other workloads on"
                                     + " %s use it. Update or delete it manually on %s")
                             .formatted(id, way.from(), way.to(), way.to());
-            case Finding.Conflict(var id, var differences, _) ->
+            case SyncProblem.Conflict(var id, var differences, _) ->
                     id
                             + " differs and is not managed by Site Recovery: "
                             + String.join(", ", differences)

@@ -12,6 +12,7 @@ import static io.siterecovery.pgctl.Estate.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ZoneConditions;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.Estate.Draft;
@@ -19,7 +20,7 @@ import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OutageAdviceTest {
+class ConnectionFindingsTest {
     @Test
     void force_start_is_advised_only_while_a_site_and_the_quorum_cluster_are_lost() {
         Draft shop = group("shop", "cluster1").vm("Stopped");
@@ -49,27 +50,24 @@ class OutageAdviceTest {
                         commands(
                                 unreachable(PRIMARY),
                                 answers(DR, frozen),
-                                quorum("SiteDown", "Healthy")))
+                                quorum(
+                                        Estate.reporting(
+                                                zone(
+                                                        "prod",
+                                                        "cluster1",
+                                                        "SiteDown",
+                                                        "cluster2",
+                                                        "Healthy"),
+                                                Finding.of(
+                                                                Finding.CRITICAL,
+                                                                "Frozen",
+                                                                null,
+                                                                "frozen")
+                                                        .withAction(
+                                                                Finding.Action.of(
+                                                                        Finding.Action
+                                                                                .UNFREEZE))))))
                 .containsExactly("pgctl unfreeze");
-    }
-
-    @Test
-    void an_outage_is_reported_instead_of_its_symptom() {
-        assertThat(
-                        Advice.of(
-                                overview(
-                                        answers(PRIMARY),
-                                        answers(DR),
-                                        quorum(failing("prod", ZoneConditions.KAFKA)))))
-                .extracting(Advice::reason)
-                .contains("KafkaUnavailable")
-                .doesNotContain("Unknown");
-        assertThat(
-                        commands(
-                                answers(PRIMARY),
-                                answers(DR),
-                                quorum(failing("prod", ZoneConditions.DR_CREDENTIAL))))
-                .containsExactly("pgctl deployment replace-credential prod --site dr");
     }
 
     @Test
@@ -98,12 +96,13 @@ class OutageAdviceTest {
                 .addObject()
                 .put("type", condition)
                 .put("status", "False")
+                .put("reason", "Rejected")
                 .put("message", "why\nNext: more");
         return zone;
     }
 
     private static List<String> commands(ClusterReply... replies) {
-        return Advice.of(overview(replies)).stream()
+        return Advice.of(overview(replies), null).stream()
                 .flatMap(advice -> advice.next().stream())
                 .map(Advice.NextStep::command)
                 .filter(command -> !command.startsWith("pgctl explain"))

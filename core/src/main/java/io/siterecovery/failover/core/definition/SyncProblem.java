@@ -5,7 +5,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import java.util.List;
 
 /** A difference between an object and its copy at the other site, which is reported to users. */
-public sealed interface Finding {
+public sealed interface SyncProblem {
 
     ObjectRef id();
 
@@ -13,13 +13,13 @@ public sealed interface Finding {
     boolean prevents();
 
     /** The object does not exist at the other site. */
-    record Missing(ObjectRef id, String why, boolean prevents) implements Finding {}
+    record Missing(ObjectRef id, String why, boolean prevents) implements SyncProblem {}
 
     /**
      * The objects differ, and the difference stays because the group's {@code driftPolicy} is
      * {@code Report}.
      */
-    record Drifted(ObjectRef id, List<String> differences) implements Finding {
+    record Drifted(ObjectRef id, List<String> differences) implements SyncProblem {
         public Drifted {
             differences = List.copyOf(differences);
         }
@@ -31,7 +31,8 @@ public sealed interface Finding {
     }
 
     /** Another object at the other site has this name, and Site Recovery did not create it. */
-    record Conflict(ObjectRef id, List<String> differences, boolean prevents) implements Finding {
+    record Conflict(ObjectRef id, List<String> differences, boolean prevents)
+            implements SyncProblem {
         public Conflict {
             differences = List.copyOf(differences);
         }
@@ -40,7 +41,7 @@ public sealed interface Finding {
     /**
      * The object was changed at both sites since it was copied, so neither version is overwritten.
      */
-    record Contested(ObjectRef id, List<String> differences) implements Finding {
+    record Contested(ObjectRef id, List<String> differences) implements SyncProblem {
         public Contested {
             differences = List.copyOf(differences);
         }
@@ -58,7 +59,8 @@ public sealed interface Finding {
     /**
      * The copy has an edit that its source lacks, perhaps from the time when its site was active.
      */
-    record UnsyncedEdit(ObjectRef id, Direction way, List<String> differences) implements Finding {
+    record UnsyncedEdit(ObjectRef id, Direction way, List<String> differences)
+            implements SyncProblem {
         public UnsyncedEdit {
             differences = List.copyOf(differences);
         }
@@ -70,7 +72,7 @@ public sealed interface Finding {
     }
 
     /** The object is outdated, and stays so because other workloads at its site run with it. */
-    record InUse(ObjectRef id, Direction way) implements Finding {
+    record InUse(ObjectRef id, Direction way) implements SyncProblem {
         @Override
         public boolean prevents() {
             return true;
@@ -78,10 +80,10 @@ public sealed interface Finding {
     }
 
     /** The API server of the other site refuses the change. */
-    record Refused(ObjectRef id, String why, boolean prevents) implements Finding {}
+    record Refused(ObjectRef id, String why, boolean prevents) implements SyncProblem {}
 
     /** The other cluster changes what is written to the object, for example by a webhook. */
-    record Adapted(ObjectRef id, List<String> differences) implements Finding {
+    record Adapted(ObjectRef id, List<String> differences) implements SyncProblem {
         public Adapted {
             differences = List.copyOf(differences);
         }
@@ -97,14 +99,14 @@ public sealed interface Finding {
      * written.
      */
     record ChangedBack(ObjectRef id, List<String> differences, boolean prevents)
-            implements Finding {
+            implements SyncProblem {
         public ChangedBack {
             differences = List.copyOf(differences);
         }
     }
 
     /** The original was deleted, and its copy stays. */
-    record Orphaned(ObjectRef id, String why) implements Finding {
+    record Orphaned(ObjectRef id, String why) implements SyncProblem {
         @Override
         public boolean prevents() {
             return false;

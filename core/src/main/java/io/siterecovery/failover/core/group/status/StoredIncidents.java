@@ -1,0 +1,95 @@
+package io.siterecovery.failover.core.group.status;
+
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
+import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
+import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Reads what a group's objects have recorded about VMs that ran where they should not. The VMs may
+ * have been stopped since.
+ */
+record StoredIncidents(GroupObservation observed) {
+
+    Map<String, DoubleRun> doubleRuns() {
+        Map<String, DoubleRun> runs = new TreeMap<>();
+        BinaryOperator<DoubleRun> latest =
+                BinaryOperator.maxBy(
+                        Comparator.comparing(DoubleRun::at).thenComparing(DoubleRun::restarted));
+        statuses()
+                .flatMap(StoredIncidents::members)
+                .forEach(
+                        vm ->
+                                Optional.ofNullable(vm.ranAtBothSites())
+                                        .ifPresent(run -> runs.merge(vm.name(), run, latest)));
+        ofFormat9("RanAtBothSites")
+                .forEach(
+                        old ->
+                                names(old)
+                                        .forEach(
+                                                vm ->
+                                                        runs.merge(
+                                                                vm,
+                                                                new DoubleRun(
+                                                                        Objects.requireNonNullElse(
+                                                                                old
+                                                                                        .lastTransitionTime(),
+                                                                                observed.now()),
+                                                                        false),
+                                                                latest)));
+        return runs;
+    }
+
+    /** The site by VM. */
+    Map<String, String> ranElsewhere() {
+        Map<String, String> sites = new TreeMap<>();
+        statuses()
+                .flatMap(StoredIncidents::members)
+                .forEach(
+                        vm ->
+                                Optional.ofNullable(vm.ranElsewhereOn())
+                                        .ifPresent(site -> sites.put(vm.name(), site)));
+        ofFormat9("RanElsewhere")
+                .flatMap(StoredIncidents::names)
+                .map(entry -> entry.split(" on ", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> sites.put(parts[0], parts[1]));
+        return sites;
+    }
+
+    /** Up to format 9, only the message of the condition named the VMs. */
+    private Stream<Condition> ofFormat9(String reason) {
+        return statuses()
+                .filter(status -> status.findings() == null)
+                .flatMap(
+                        status ->
+                                ConditionType.SPLIT_BRAIN_SUSPECTED
+                                        .in(status.conditions())
+                                        .stream())
+                .filter(old -> old.reason().equals(reason));
+    }
+
+    private static Stream<String> names(Condition old) {
+        return Stream.of(old.message().split(" ran (at both|although) ", 2)[0].split(", ", -1));
+    }
+
+    private Stream<ProtectionGroupStatus> statuses() {
+        return observed.sites().stream()
+                .flatMap(site -> site.object().stream())
+                .map(GroupObservation.Copy::status);
+    }
+
+    private static Stream<MemberStatus> members(ProtectionGroupStatus status) {
+        return Stream.ofNullable(status.virtualMachines()).flatMap(List::stream);
+    }
+}
