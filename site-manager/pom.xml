@@ -17,6 +17,11 @@
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>2.2.21</version><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- The console has its own manual, because the online one may be hosted at the lost site. -->
+      <resource><directory>${project.basedir}/../docs</directory><targetPath>manual</targetPath><includes><include>runbook.md</include><include>site-manager.md</include><include>status.md</include></includes></resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -83,7 +83,9 @@ const steps = {
     await page.getByLabel('Allowed address ranges').fill('127.0.0.0/8');
     await inspect(page, 'onboard-sites');
     await click(page, 'Next');
-    await page.getByLabel('Run by node agents').check();
+    assert.ok(await page.getByLabel('Run by node agents').isChecked());
+    await page.evaluate(() => history.back());
+    await click(page, 'Keep editing');
     await inspect(page, 'onboard-policies');
     await click(page, 'Next');
     await click(page, 'Command and YAML');
@@ -127,12 +129,18 @@ const steps = {
     await inspect(page, 'group-wizard-order');
     await click(page, 'Next');
     await page.getByLabel('Network policies').check();
+    await click(page, 'Add a DNS name');
+    await page.getByLabel('Name that follows').fill('crm.example.com');
+    await page.getByLabel('Targets on cluster1').fill('192.0.2.1');
+    await page.getByLabel('Targets on cluster2').fill('192.0.2.2');
     await inspect(page, 'group-wizard-options');
     await click(page, 'Next');
     assert.deepEqual(parse(await page.locator('[data-code=YAML] code').innerText()).spec.include, ['NetworkPolicies']);
+    await see(page, 'name: crm.example.com');
     // The quickstart's control plane lacks the role for them.
     await click(page, 'Back');
     await page.getByLabel('Network policies').uncheck();
+    await click(page, 'Remove this DNS name');
     await click(page, 'Next');
     await inspect(page, 'group-wizard-review');
     const shown = parse(await page.locator('[data-code=YAML] code').innerText());
@@ -222,11 +230,16 @@ const steps = {
     await see(page, 'pgctl failover production/production-app --to=cluster1');
     const shown = parse(await page.locator('[data-code=YAML] code').innerText());
     await inspect(page, 'failover-dialog');
+    // The response to a double click is lost, and the user tries again.
+    await page.route('**/objects/failovers?*', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await button(page, 'Fail back 3 VMs').evaluate((one) => [one.click(), one.click()]);
+    await see(page, 'Site Manager is unreachable');
     await submit(page, 'Fail back 3 VMs');
     await see(page, /Stopping on cluster2|Starting on cluster1/);
     await inspect(page, 'operations-running', ['desktop']);
+    await see(page, 'Planned failover of production-app: Completed');
     await row(page, 'to cluster1', 'Completed').getByRole('link').first().click();
-    await heading(page, shown.metadata.name);
+    await heading(page, 'Planned failover of production-app');
     await inspect(page, 'failover');
     const { spec, status } = await stored(
       'cluster3',
@@ -242,9 +255,9 @@ const steps = {
     await inspect(page, 'groups', ['desktop', 'phone', 'tablet']);
     await link(page, 'crm');
     for (const [name, text] of [
-      ['Overview', 'Resources synced'],
+      ['Overview', '2 of 2 VMs running'],
       ['Virtual machines', 'after vm-database'],
-      ['Disks', 'Up to date'],
+      ['Disks', 'In sync'],
       ['Resources', 'resources are synced'],
       ['History', 'No failovers yet'],
       ['YAML', 'dependsOn'],
@@ -261,7 +274,23 @@ const steps = {
   async sites(page) {
     await visit(page, 'Sites');
     await row(page, 'cluster2-node1', 'Reporting').waitFor();
-    await see(page, /^Expires on/);
+    await button(page, 'Valid').first().waitFor();
+    await click(page, 'Edit network mappings');
+    await click(page, 'Add a mapping');
+    await page.getByLabel('Network on cluster1').fill('default/vlan10');
+    await page.getByLabel('Network on cluster2').fill('default/vlan20');
+    await inspect(page, 'network-mappings-dialog', ['desktop']);
+    await submit(page, 'Save');
+    await see(page, 'default/vlan10 → default/vlan20');
+    await click(page, 'Help');
+    await see(page, /^Site Recovery \d/);
+    assert.match(
+      await (
+        await page.request.get(url + (await page.getByRole('menuitem', { name: 'Runbook' }).getAttribute('href')))
+      ).text(),
+      /A site is lost/,
+    );
+    await click(page, 'Help');
     await inspect(page, 'sites');
     await click(page, 'Start maintenance');
     await page.getByLabel('Reason').fill('switch upgrade');
@@ -288,6 +317,7 @@ const steps = {
     await choose(page, button(page, /^Protection groups:/), 'default/crm');
     await click(page, 'Add a step after the groups start');
     await page.getByLabel('Step name').fill('check-database');
+    await page.getByLabel('Instructions').fill('Check the last order');
     await click(page, 'Add stage');
     await page.getByLabel('Stage name').last().fill('web');
     await choose(page, button(page, /^Protection groups:/).last(), 'production/front');
@@ -323,10 +353,11 @@ const steps = {
     await submit(page, 'Run plan');
     await see(page, 'check-database is waiting for approval');
     await see(page, 'Time since the run started');
+    await see(page, 'Check the last order');
     await inspect(page, 'run-waiting');
     await visit(page, 'Overview');
     await inspect(page, 'overview-running', ['dark']);
-    await page.getByRole('link', { name: 'Decide' }).click();
+    await click(page, 'Decide');
     await click(page, 'Approve');
     await page.getByLabel('Reason').fill('database is consistent');
     await inspect(page, 'approve-dialog');
@@ -407,17 +438,29 @@ const steps = {
     // Each group has a disk that kept its quorum on cluster1, and was written to there.
     await page.getByRole('button', { name: 'Split brain' }).nth(2).waitFor();
     await inspect(page, 'groups-split-brain', ['desktop']);
-    for (const name of ['crm', 'front', 'production-app']) {
-      await openGroup(page, name);
-      await see(page, 'Replicas need a repair');
-      if (name === 'crm') await inspect(page, 'group-split-brain');
-      await click(page, 'Resolve split brain');
+    const discard = async (shot) => {
       await page.getByLabel('Discard the diverged data').check();
       await page.getByLabel('Reason').fill('cluster2 has the newer data');
-      if (name === 'crm') await inspect(page, 'split-brain-dialog');
+      await inspect(page, shot, ['desktop']);
       await submit(page, 'Discard and resync');
-      await see(page, 'the replicas are connected');
-    }
+    };
+    await openGroup(page, 'crm');
+    await tab(page, 'Disks');
+    await see(page, 'Diverged');
+    await inspect(page, 'group-split-brain');
+    await click(page, 'Resolve split brain');
+    await discard('split-brain-dialog');
+    await see(page, 'the replicas are connected');
+    await visit(page, 'Protection groups');
+    for (const name of ['front', 'production-app']) await row(page, name).getByRole('checkbox').check();
+    await click(page, 'Actions (2)');
+    await page.getByRole('menuitem', { name: 'Repair replicas' }).click();
+    await discard('split-brains-dialog');
+    await row(page, 'production/front', 'of diverged data discarded').waitFor();
+    await row(page, 'default/crm', 'Emergency').getByRole('link').first().click();
+    await see(page, /^Skipped$/);
+    await see(page, /^Overridden$/);
+    await inspect(page, 'failover-forced', ['desktop']);
   },
 
   async failBackSite(page) {
@@ -429,7 +472,7 @@ const steps = {
     await inspect(page, 'failback-dialog');
     await submit(page, 'Fail back 7 VMs');
     await visit(page, 'Overview');
-    await page.getByRole('link', { name: 'Decide' }).click();
+    await click(page, 'Decide');
     await click(page, 'Approve');
     await submit(page, 'Approve');
     await allGroupsReady(page, 'cluster1', 3);

@@ -34,3 +34,8 @@ await write('crds.ts', {
   info: { title: 'Custom resources', version: 'v1alpha1' },
   components: { schemas: Object.fromEntries(schemas) },
 });
+const conditions = readFileSync(join(root, 'resource-model/conditions.json'), 'utf8').trim();
+writeFileSync(
+  join(OUT, 'conditions.ts'),
+  `export const CONDITIONS: Partial<Record<string, { fault: boolean }>> = ${conditions};\n`,
+);

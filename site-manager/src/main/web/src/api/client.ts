@@ -47,11 +47,31 @@ function objectPath(deployment: string, kind: Kind, name?: string, query: object
   return `${pathOf(deployment, 'objects', plural, ...(name ? [name] : []))}?${new URLSearchParams({ ...query })}`;
 }
 
+/** The API server adds defaults to what was sent. */
+function includes(stored: unknown, sent: unknown): boolean {
+  if (!sent || typeof sent !== 'object') return sent === undefined || stored === sent;
+  if (Array.isArray(sent) && (!Array.isArray(stored) || stored.length !== sent.length)) return false;
+  return Object.entries(sent).every(([key, value]) =>
+    includes((stored as Record<string, unknown> | undefined)?.[key], value),
+  );
+}
+
 export const objects = {
   read: <K extends Kind>(deployment: string, kind: K, name: string) =>
     request<Manifest<K>>('GET', objectPath(deployment, kind, name)),
   create: (deployment: string, manifest: Manifest, at?: AtSite) =>
-    request<Manifest>('POST', objectPath(deployment, manifest.kind, undefined, at), manifest),
+    request<Manifest>('POST', objectPath(deployment, manifest.kind, undefined, at), manifest).catch(
+      async (error: unknown) => {
+        // The response to an earlier attempt may have been lost. Then the same object exists already.
+        const stored =
+          hasStatus(error, 409) &&
+          (await request<Manifest>('GET', objectPath(deployment, manifest.kind, manifest.metadata.name, at)).catch(
+            () => undefined,
+          ));
+        if (stored && includes(stored.spec, manifest.spec)) return stored;
+        throw error;
+      },
+    ),
   /** Replaces the spec, unless the object has changed since `base`. */
   edit: (deployment: string, manifest: Manifest, base: { uid?: string; generation?: number }, at?: AtSite) =>
     request<Manifest>('PUT', objectPath(deployment, manifest.kind, manifest.metadata.name, at), {

@@ -8,6 +8,8 @@ export const REFRESH_MS = 3_000;
 export interface Login {
   session?: Session;
   notice?: string;
+  /** How far the browser's clock is behind the server's. */
+  clockOffset?: number;
 }
 
 const SESSION = ['session'];
@@ -45,7 +47,7 @@ export const useLogin = () =>
     queryKey: SESSION,
     queryFn: () =>
       request<Session>('GET', 'session').then(
-        (session): Login => ({ session }),
+        (session): Login => ({ session, clockOffset: session.now && session.now - Date.now() }),
         (error: unknown): Login => {
           if (hasStatus(error, 401)) return {};
           throw error;
@@ -79,11 +81,14 @@ export const useDeployments = () =>
 export type Preflight = Onboarding['Preflight'] & { ageMs: number };
 
 /** Objects that only one view needs. They are dropped with the view, so that it never opens with old ones. */
+export const detailsQuery = <T>(deployment: string, segments: string[]) => ({
+  queryKey: ['details', deployment, ...segments],
+  queryFn: async () => (await request<{ items: Located<T>[] }>('GET', pathOf(deployment, ...segments))).items,
+  refetchInterval: REFRESH_MS,
+  gcTime: 0,
+});
+
 export const useDetails = <T>(deployment: string, segments: string[], enabled = true) =>
-  useQuery({
-    queryKey: ['details', deployment, ...segments],
-    queryFn: async () => (await request<{ items: Located<T>[] }>('GET', pathOf(deployment, ...segments))).items,
-    refetchInterval: REFRESH_MS,
-    gcTime: 0,
-    enabled,
-  });
+  useQuery({ ...detailsQuery<T>(deployment, segments), enabled });
+
+export const serverNow = () => Date.now() + (queryClient.getQueryData<Login>(SESSION)?.clockOffset ?? 0);

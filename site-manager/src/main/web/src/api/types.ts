@@ -62,6 +62,9 @@ export interface Session {
   verified: boolean;
   deployments: string[];
   mayOnboard: boolean;
+  version?: string;
+  /** The server's time. */
+  now?: number;
 }
 
 export type Permission =
@@ -80,7 +83,8 @@ export type Permission =
   | 'decide';
 
 /** The OpenAPI document leaves the parts that come from the ProtectionZone open. */
-export type Deployment = Omit<Onboarding['Deployment'], 'sites' | 'conditions' | 'clusters'> & {
+export type Deployment = Omit<Onboarding['Deployment'], 'sites' | 'conditions' | 'clusters' | 'worstFinding'> & {
+  worstFinding?: Item<Status<'ProtectionZone'>['findings']>;
   sites?: Status<'ProtectionZone'>['sites'];
   conditions?: Condition[];
   clusters?: Pick<Spec<'ProtectionZone'>, 'primary' | 'dr'>;

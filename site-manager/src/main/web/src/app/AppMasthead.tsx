@@ -19,7 +19,7 @@ import { useContext, useState } from 'react';
 import { Link, useLocation, useNavigate } from 'react-router';
 import { request } from '../api/client';
 import { endSession, reloadSession, useSession } from '../api/queries';
-import { MoonIcon, SunIcon, UserIcon } from '../components/icons';
+import { MoonIcon, QuestionCircleIcon, SunIcon, UserIcon } from '../components/icons';
 import type { ConnectionStatus } from '../feed/connection';
 import { pathsOf } from '../lib/paths';
 import logo from './logo.svg';
@@ -78,12 +78,45 @@ function DeploymentSwitcher({ deployment }: { deployment: string }) {
   );
 }
 
+const MANUAL = { 'site-manager': 'Documentation', runbook: 'Runbook', status: 'Status reference' };
+
+function HelpMenu() {
+  const { version } = useSession();
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <Dropdown
+      isOpen={isOpen}
+      onOpenChange={setOpen}
+      popperProps={{ position: 'end' }}
+      toggle={(ref) => (
+        <MenuToggle
+          ref={ref}
+          variant="plain"
+          aria-label="Help"
+          isExpanded={isOpen}
+          onClick={() => setOpen(!isOpen)}
+          icon={<QuestionCircleIcon />}
+        />
+      )}
+    >
+      <DropdownList>
+        {Object.entries(MANUAL).map(([page, title]) => (
+          <DropdownItem key={page} to={`/docs/${page}`} isExternalLink>
+            {title}
+          </DropdownItem>
+        ))}
+        <DropdownItem isAriaDisabled>Site Recovery {version}</DropdownItem>
+      </DropdownList>
+    </Dropdown>
+  );
+}
+
 function UserMenu() {
   const { user } = useSession();
   const [isOpen, setOpen] = useState(false);
   const logOut = () =>
-    request('DELETE', 'session').then(
-      () => endSession(),
+    request<{ location?: string; notice?: string }>('DELETE', 'session').then(
+      (next) => (next.location ? location.assign(next.location) : endSession(next.notice)),
       () => endSession('The server did not confirm the logout. Close the browser to end the session.'),
     );
   return (
@@ -159,6 +192,7 @@ export function AppMasthead({
           icon={theme.isDark ? <SunIcon /> : <MoonIcon />}
           onClick={theme.toggle}
         />
+        <HelpMenu />
         <UserMenu />
       </MastheadContent>
     </Masthead>

@@ -1,11 +1,13 @@
 import { Button, PageSection } from '@patternfly/react-core';
 import type { ReactNode } from 'react';
 import { Link, useLocation, useNavigate } from 'react-router';
+import { useDeployments } from '../api/queries';
 import { Notice } from '../components/Status';
 import { Elapsed, Time } from '../components/Text';
-import type { Snapshot } from '../feed/connection';
-import { useDeployment } from '../feed/context';
+import type { ConnectionStatus } from '../feed/connection';
+import { useDeployment, useNow } from '../feed/context';
 import { count } from '../lib/format';
+import { outageOf } from '../model/finding';
 import { missingVms, recoveriesOf } from '../model/forecast';
 import { hasOutage, isDown, otherSite, outageTitle, type Site, SITE_STATUS } from '../model/site';
 
@@ -15,8 +17,30 @@ const Banner = ({ children }: { children: ReactNode }) => (
   </PageSection>
 );
 
-export function ConnectionBanner({ status, updatedAt }: Snapshot) {
-  if (status === 'live' || status === 'connecting') return null;
+/** The feed comes through Kafka, so the cause of its silence is read from the quorum cluster. */
+export function ConnectionBanner({
+  deployment,
+  status,
+  updatedAt,
+}: {
+  deployment: string;
+  status: Exclude<ConnectionStatus, 'live' | 'connecting'>;
+  updatedAt: number;
+}) {
+  const stored = useDeployments().data?.items.find((one) => one.name === deployment);
+  const outage = outageOf(stored ?? {}, useNow(5_000));
+  if (outage && status !== 'disconnected')
+    return (
+      <Banner>
+        <Notice tone="danger" title={outage.title} role="alert">
+          The state of the sites and VMs has been unknown for <Elapsed from={outage.since} />, and failovers cannot
+          start.{' '}
+          <a href="/docs/runbook" target="_blank">
+            Open the runbook
+          </a>
+        </Notice>
+      </Banner>
+    );
   const title = {
     stale: (
       <>

@@ -7,6 +7,7 @@ import { Loading, NoAccess } from '../components/States';
 import { Connection } from '../feed/connection';
 import { FeedContext } from '../feed/context';
 import { isOpen } from '../model/failover';
+import { asStale } from '../model/state';
 import { ConnectionBanner, OutageBanners } from './Banners';
 import { rememberDeployment } from './preferences';
 import { Shell } from './Shell';
@@ -20,7 +21,10 @@ export function DeploymentLayout() {
 function LiveDeployment({ name }: { name: string }) {
   const [connection] = useState(() => new Connection(name));
   const snapshot = useSyncExternalStore(connection.subscribe, connection.snapshot);
-  const feed = useMemo(() => ({ ...snapshot, connection }), [snapshot, connection]);
+  const feed = useMemo(() => {
+    const isCurrent = snapshot.status === 'live' || snapshot.status === 'connecting';
+    return { ...snapshot, state: snapshot.state && !isCurrent ? asStale(snapshot.state) : snapshot.state, connection };
+  }, [snapshot, connection]);
   const { state, status, ended } = snapshot;
 
   // Opens the feed before the first layout, so that the state is transferred meanwhile.
@@ -49,7 +53,9 @@ function LiveDeployment({ name }: { name: string }) {
           </PageSection>
         ) : (
           <>
-            <ConnectionBanner {...snapshot} />
+            {status !== 'live' && status !== 'connecting' && (
+              <ConnectionBanner deployment={name} status={status} updatedAt={snapshot.updatedAt} />
+            )}
             {state ? (
               <DialogHost>
                 <OutageBanners />

@@ -43,6 +43,7 @@ const deploymentViews: RouteObject[] = [
   view('groups/:namespace/:group/edit', () => import('../features/groups/GroupWizard'), 'EditGroupPage'),
   view('groups/:namespace/:group/:tab?', () => import('../features/groups/GroupPage'), 'GroupPage'),
   view('vms', () => import('../features/vms/VmsPage'), 'VmsPage'),
+  view('vms/:namespace/:vm', () => import('../features/vms/VmPage'), 'VmPage'),
   view('plans', () => import('../features/plans/PlansPage'), 'PlansPage'),
   view('plans/~new', () => import('../features/plans/PlanEditor'), 'CreatePlanPage'),
   view('plans/:plan/edit', () => import('../features/plans/PlanEditor'), 'EditPlanPage'),

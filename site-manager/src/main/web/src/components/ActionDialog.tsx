@@ -1,6 +1,6 @@
 import { Button, Form, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useMutation } from '@tanstack/react-query';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useRef, useState } from 'react';
 import { useDialog } from './dialogs';
 import { Equivalent, type EquivalentProps } from './Equivalent';
 import { TextField } from './fields';
@@ -9,6 +9,8 @@ import { ErrorNotice } from './Status';
 interface Props<T> extends EquivalentProps {
   title: string;
   submitLabel: string;
+  /** For a dialog whose action is itself a cancellation. */
+  closeLabel?: string;
   submit: () => Promise<T>;
   /** Closes the dialog by default. */
   onSuccess?: (result: T) => void;
@@ -25,6 +27,7 @@ interface Props<T> extends EquivalentProps {
 export function ActionDialog<T>({
   title,
   submitLabel,
+  closeLabel = 'Cancel',
   submit,
   onSuccess,
   renderError,
@@ -39,8 +42,17 @@ export function ActionDialog<T>({
   const [entered, setEntered] = useState('');
   const mutation = useMutation({ mutationFn: submit });
   const canSubmit = !isDisabled && !mutation.isPending && (!confirmWith || entered.trim() === confirmWith);
+  // A second click can arrive before the button is rendered as disabled.
+  const isSubmitted = useRef(false);
   const run = () => {
-    if (canSubmit) mutation.mutate(undefined, { onSuccess: onSuccess ?? close });
+    if (!canSubmit || isSubmitted.current) return;
+    isSubmitted.current = true;
+    mutation.mutate(undefined, {
+      onSuccess: onSuccess ?? close,
+      onError: () => {
+        isSubmitted.current = false;
+      },
+    });
   };
   return (
     <Modal isOpen variant="medium" position="top" onClose={close} aria-labelledby="dialog-title">
@@ -69,7 +81,7 @@ export function ActionDialog<T>({
           {submitLabel}
         </Button>
         <Button variant="link" onClick={close}>
-          Cancel
+          {closeLabel}
         </Button>
       </ModalFooter>
     </Modal>

@@ -11,6 +11,7 @@ import {
   TextInput,
 } from '@patternfly/react-core';
 import { type ReactNode, useId, useState } from 'react';
+import { number } from '../lib/format';
 
 interface FieldProps<T> {
   label: string;
@@ -104,6 +105,27 @@ export function ListField({ value, onChange, ...field }: FieldProps<string[]> & 
       onChange={(next) => {
         setText(next);
         onChange(split(next));
+      }}
+    />
+  );
+}
+
+/** Labels as key=value. It keeps the items as entered, so that one can be typed before its equals sign. */
+export function LabelsField({ value = {}, onChange, ...field }: FieldProps<Record<string, string> | undefined>) {
+  const [items, setItems] = useState(Object.entries(value).map((label) => label.join('=')));
+  const parsed = (item: string) => {
+    const [key, ...rest] = item.split('=');
+    return [key.trim(), rest.join('=').trim()];
+  };
+  return (
+    <ListField
+      {...field}
+      placeholder="app=shop, tier=web"
+      error={items.every((item) => /^[^=]+=[^=]*$/.test(item)) ? undefined : 'Write each label as key=value.'}
+      value={items}
+      onChange={(next) => {
+        setItems(next);
+        onChange(next.length ? Object.fromEntries(next.map(parsed)) : undefined);
       }}
     />
   );

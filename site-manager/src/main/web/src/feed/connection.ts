@@ -1,4 +1,5 @@
 import { pathOf } from '../api/client';
+import { isSilent } from '../model/finding';
 import { extended, type History } from '../model/history';
 import { Resources } from '../model/resources';
 import { type State, stateOf } from '../model/state';
@@ -245,7 +246,9 @@ export class Connection {
       return before === 'connecting' && quietMs < 2 * DISCONNECTED_AFTER_MS ? 'connecting' : 'disconnected';
     if (Math.max(this.upstreamSilentMs, now - (this.awaitedSince ?? now)) > STALE_AFTER_MS) return 'stale';
     if (this.awaitedSince !== undefined && before !== 'live' && before !== 'noControlPlane') return 'connecting';
-    return this.hasControlPlane ? 'live' : 'noControlPlane';
+    return this.hasControlPlane && !isSilent(this.current.state?.zone?.status?.reportedAt, this.now())
+      ? 'live'
+      : 'noControlPlane';
   }
 
   private updateStatus() {

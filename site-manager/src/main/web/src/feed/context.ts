@@ -1,5 +1,5 @@
 import { createContext, useContext, useEffect, useState } from 'react';
-import { useDeploymentSettings } from '../api/queries';
+import { serverNow, useDeploymentSettings } from '../api/queries';
 import type { Permission } from '../api/types';
 import { pathsOf } from '../lib/paths';
 import type { Connection, Snapshot } from './connection';
@@ -41,7 +41,7 @@ export function useDenial() {
 
 /** The server's time. Only the calling component is rendered again when it advances. */
 export function useNow(intervalMs: number | false): number {
-  const now = useContext(FeedContext)?.connection.now ?? Date.now;
+  const now = useContext(FeedContext)?.connection.now ?? serverNow;
   const [, setTicks] = useState(0);
   useEffect(() => {
     if (!intervalMs) return;

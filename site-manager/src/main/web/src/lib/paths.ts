@@ -7,6 +7,7 @@ export function pathsOf(deployment: string) {
     newGroup: `${overview}/groups/~new`,
     group: (id: string) => `${overview}/groups/${id}`,
     vms: `${overview}/vms`,
+    vm: (id: string) => `${overview}/vms/${id}`,
     plans: `${overview}/plans`,
     newPlan: `${overview}/plans/~new`,
     plan: (name: string) => `${overview}/plans/${name}`,

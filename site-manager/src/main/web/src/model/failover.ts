@@ -34,7 +34,10 @@ export interface Failover {
   cancelRequested: boolean;
   /** Whether ownership was transferred, after which it cannot be rolled back. */
   transferred: boolean;
-  commands: string[];
+  commands: NonNullable<Status<'Failover'>['manualCommands']>;
+  /** Why it failed, or why a dry run would. */
+  failure?: string;
+  discardedBytes?: number;
   conditions: Condition[];
 }
 
@@ -43,7 +46,7 @@ export const STEP_NAMES: Record<string, string> = {
   Closing: 'Fence the source',
   StoppingVMs: 'Stop VMs',
   Proving: 'Verify replication',
-  AwaitingOperator: 'Manual action required',
+  AwaitingOperator: 'Make disks writable',
   Granting: 'Transfer ownership',
   RemovingTaints: 'Remove taints',
   StartingVMs: 'Start VMs',
@@ -82,7 +85,9 @@ export const failoverOf = memoized(({ name, object: { meta, spec, status = {} } 
   dryRun: !!spec.dryRun,
   cancelRequested: !!spec.cancel,
   transferred: findCondition(status.conditions, 'Granted')?.status === 'True',
-  commands: status.operation?.commands ?? [],
+  commands: status.manualCommands ?? [],
+  failure: status.failure,
+  discardedBytes: status.discardedBytes,
   conditions: status.conditions ?? [],
 }));
 
@@ -94,7 +99,7 @@ export function failoverVerdict(failover: Failover): Verdict {
     case 'pending':
       return { tone: 'progress', label: 'Pending' };
     case 'running':
-      if (failover.step === 'AwaitingOperator') return { tone: 'warning', label: STEP_NAMES.AwaitingOperator };
+      if (failover.commands.length) return { tone: 'warning', label: 'Manual action required' };
       return { tone: 'progress', label: STEP_NAMES[failover.step] ?? 'In progress' };
     case 'cancelled':
       return { tone: 'neutral', label: 'Cancelled' };
@@ -103,6 +108,7 @@ export function failoverVerdict(failover: Failover): Verdict {
     case 'completed':
       if (failover.notRecovered)
         return { tone: 'warning', label: `${count(failover.notRecovered, 'VM')} not recovered` };
+      if (failover.discardedBytes) return { tone: 'warning', label: 'Completed, data discarded' };
       if (failover.type === 'Repair' || failover.loss?.verdict === 'NoLoss')
         return { tone: 'success', label: 'Completed' };
       return { tone: 'warning', label: 'Completed, data may be lost' };
@@ -130,10 +136,19 @@ export const elapsedSeconds = ({ startedAt, finishedAt }: { startedAt?: number; 
 /** The DRBD commands that running failovers wait for, as one line for each node. */
 export function manualCommands(failovers: Failover[]): [node: string, line: string][] {
   const lines = new Map<string, string[]>();
-  for (const command of failovers.filter(isOpen).flatMap((failover) => failover.commands)) {
-    // A reason may follow the node: "on n2, which has older data: drbdadm down pvc-1".
-    const [, node = '', line = command] = /^on ([^\s,:]+)(?:, [^:]*)?: (.+)$/s.exec(command) ?? [];
+  for (const { node = '', command: line } of failovers.filter(isOpen).flatMap((failover) => failover.commands)) {
     lines.set(node, [...(lines.get(node) ?? []), line]);
   }
   return [...lines].sort(([a], [b]) => byName(a, b)).map(([node, all]) => [node, all.join('; ')]);
+}
+
+export const failoverTitle = ({ type, group }: Failover) =>
+  `${type === 'Repair' ? type : `${type} failover`} of ${group.split('/')[1]}`;
+
+/** Why a step that is over did not do what its name says. Such a step has no tick. */
+export function stepCaveat({ conditions, loss }: Failover, step: string): string | undefined {
+  if (step === 'Closing' && findCondition(conditions, 'SourceFenced')?.status === 'Unknown') return 'Skipped';
+  const override = findCondition(conditions, 'SafetyOverridden')?.reason;
+  if (override && step === (override === 'TaintsRemoved' ? 'RemovingTaints' : 'Proving')) return 'Overridden';
+  return step === 'Proving' && loss && loss.verdict !== 'NoLoss' ? 'Data may be lost' : undefined;
 }

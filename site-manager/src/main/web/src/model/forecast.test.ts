@@ -41,7 +41,7 @@ test('only a complete forecast without a loss or a warning is green', () => {
 test('a refusal blocks the whole group', () => {
   const refused = forecast({
     state: 'Failed',
-    message: 'dry run, nothing was changed: it would be refused: b has no replica',
+    failure: 'b has no replica',
     virtualMachines: [vm('a', 'Ready'), vm('b', 'Blocked')],
   });
   expect([headline([refused]).tone, refused.refusal, wouldStart(refused, true)]).toEqual([
@@ -52,7 +52,10 @@ test('a refusal blocks the whole group', () => {
 });
 
 test('VMs that need confirmation start only with it', () => {
-  const waiting = forecast({ state: 'Failed', result: 'DryRun, refused: ConfirmationNeeded' }, EMERGENCY);
+  const waiting = forecast(
+    { state: 'Failed', conditions: [{ type: 'Succeeded', status: 'False', reason: 'ConfirmationNeeded' }] },
+    EMERGENCY,
+  );
   expect([wouldStart(waiting, false), wouldStart(waiting, true)]).toEqual([false, true]);
 });
 

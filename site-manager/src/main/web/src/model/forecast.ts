@@ -3,7 +3,7 @@ import { type Failover, isOpen } from './failover';
 import type { Group } from './group';
 import { durationText, lossText } from './loss';
 import { isDown, type Site } from './site';
-import type { Tone, Verdict } from './status';
+import { findCondition, type Tone, type Verdict } from './status';
 
 export type Outcome = 'Ready' | 'NeedsConfirmation' | 'Blocked' | 'AtTarget';
 
@@ -40,7 +40,9 @@ const estimateOf = ({ estimate }: Failover) =>
 
 export function forecastOf(group: Group, dryRun: Failover): Forecast {
   const passed = dryRun.state === 'completed';
-  const needsConfirmation = /ConfirmationNeeded|HostLost/.test(dryRun.result) && dryRun.type === 'Emergency';
+  const needsConfirmation =
+    ['ConfirmationNeeded', 'HostLost'].includes(findCondition(dryRun.conditions, 'Succeeded')?.reason ?? '') &&
+    dryRun.type === 'Emergency';
   const reported = new Map(dryRun.vms.map((vm) => [vm.name, vm]));
   const hasForecast = dryRun.vms.some((vm) => vm.forecast);
   const vms = [...new Set([...group.vms, ...reported.keys()])].map((name): VmForecast => {
@@ -60,7 +62,7 @@ export function forecastOf(group: Group, dryRun: Failover): Forecast {
       return { name, outcome: 'Blocked', note: vm?.reason ?? 'It is not a valid member of the group.' };
     return { name, outcome: passed ? 'Ready' : needsConfirmation ? 'NeedsConfirmation' : 'Blocked' };
   });
-  const refusal = dryRun.message.replace(/^dry run[^:]*: ((it |the failover )?would be (refused|rejected): )?/i, '');
+  const refusal = dryRun.failure ?? dryRun.message;
   return {
     group,
     vms,

@@ -1,7 +1,8 @@
-import { byName, count, parseTime, words } from '../lib/format';
+import { byName, parseTime, words } from '../lib/format';
 import { type Failover, isOpen } from './failover';
+import { type Finding, findingVerdict } from './finding';
 import type { Risk } from './loss';
-import { type GroupSummary, QUORUM, type Resource } from './resources';
+import { type Availability, type GroupSummary, QUORUM, type Resource } from './resources';
 import { isDown, type Site, siteNamed } from './site';
 import { SEVERITY, type Verdict } from './status';
 
@@ -13,8 +14,10 @@ export interface Group {
   vms: string[];
   /** Absent while no site owns the group. */
   activeSite?: string;
-  /** Absent while the active site is unreachable. */
+  /** The VMs that run and can write. Absent if nothing is known of any VM. */
   running?: number;
+  unavailable: Record<string, Availability>;
+  findings: Finding[];
   /** VMs that the last failover did not recover. They are stopped at both sites. */
   notRecovered: string[];
   priority: number;
@@ -25,6 +28,8 @@ export interface Group {
   pastRisk: NonNullable<GroupSummary['pastRisk']>;
   conditions: NonNullable<GroupSummary['conditions']>;
   /** Whether a planned failover would be accepted. */
+  isReady: boolean;
+  /** The worst finding, or else whether it is ready. */
   readiness: Verdict;
   /** What the loss of the active site would mean. */
   siteLoss: Verdict;
@@ -55,28 +60,32 @@ function siteLossOf({ conditions = {} }: GroupSummary, active?: Site): Verdict {
   };
 }
 
-function readinessOf(summary: GroupSummary, last?: Failover): Verdict {
-  const { conditions = {}, notRecovered = [] } = summary;
-  const detail = summary.why || summary.owned;
+function readinessOf(
+  { findings = [], ready, why, owned, conditions }: GroupSummary,
+  active?: Site,
+  last?: Failover,
+): Verdict {
   if (last?.state === 'running')
     return { tone: 'progress', label: last.type === 'Repair' ? 'Repairing' : 'Failing over', detail: last.message };
-  if (notRecovered.length)
-    return {
-      tone: 'danger',
-      label: `${count(notRecovered.length, 'VM')} not recovered`,
-      detail: conditions.LeftBehind?.message,
-    };
-  if (hasSplitBrain({ conditions }))
-    return { tone: 'danger', label: 'Split brain', detail: conditions.SplitBrainSuspected?.message };
-  if (summary.ready === undefined)
+  if (isDown(active)) return { tone: 'danger', label: 'Down' };
+  const worst = findings.map(findingVerdict).at(0);
+  const isResyncing = conditions?.Reprotecting?.reason === 'Syncing';
+  if (worst?.tone === 'danger')
+    return isResyncing && findings[0].reason === 'NoSecondReplica'
+      ? { ...worst, label: 'Resyncing', detail: why }
+      : worst;
+  const detail = worst?.detail ?? (why || owned);
+  if (ready === undefined)
     return {
       tone: 'unknown',
       label: 'Pending',
       detail: detail ?? 'Waiting for the control plane to reconcile this group.',
     };
-  if (summary.ready) return { tone: 'success', label: 'Ready', detail };
-  return { tone: 'warning', label: conditions.Reprotecting?.reason === 'Syncing' ? 'Resyncing' : 'Not ready', detail };
+  return { tone: ready && !worst ? 'success' : 'warning', label: ready ? 'Ready' : 'Not ready', detail };
 }
+
+export const availabilityOf = ({ running, unavailable }: Group, vm: string): Availability =>
+  running === undefined ? 'Unknown' : Object.hasOwn(unavailable, vm) ? unavailable[vm] : 'Running';
 
 export const hasSplitBrain = ({ conditions }: Pick<Group, 'conditions'>) =>
   conditions.SplitBrainSuspected?.reason === 'Diverged';
@@ -138,13 +147,20 @@ export function groupsOf(copies: Copy[], sites: Site[], unreachable: Set<string>
   }
   const groups = [...current].map(([id, copy]): Group => {
     const { object } = copy;
+    const { unavailable = {} } = object;
+    const isKnown =
+      !unreachable.has(object.activeCluster ?? '') &&
+      (!!object.running || Object.values(unavailable).some((one) => one !== 'Unknown'));
     return {
       id,
       namespace: namespaceOf(copy),
       name: copy.name,
       vms: object.vms.map((vm) => vm.slice(vm.indexOf('/') + 1)),
       activeSite: object.activeCluster,
-      running: unreachable.has(object.activeCluster ?? '') ? undefined : object.running,
+      running: isKnown ? object.running : undefined,
+      unavailable,
+      findings: object.findings ?? [],
+      isReady: !!object.ready,
       notRecovered: object.notRecovered ?? [],
       priority: object.priority ?? 3,
       labels: object.labels ?? {},
@@ -153,7 +169,7 @@ export function groupsOf(copies: Copy[], sites: Site[], unreachable: Set<string>
       dataAtRisk: object.dataAtRisk,
       pastRisk: object.pastRisk ?? [],
       conditions: object.conditions ?? {},
-      readiness: readinessOf(object, last.get(id)),
+      readiness: readinessOf(object, siteNamed(sites, object.activeCluster), last.get(id)),
       siteLoss: siteLossOf(object, siteNamed(sites, object.activeCluster)),
       lastFailover: last.get(id),
       lastTest: object.lastTest,

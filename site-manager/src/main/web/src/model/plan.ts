@@ -2,7 +2,7 @@ import type { Item, Spec, Status } from '../api/types';
 import { duration, parseTime, words } from '../lib/format';
 import type { Group } from './group';
 import type { Resource } from './resources';
-import { findCondition, type Tone, type Verdict } from './status';
+import { findCondition, SEVERITY, type Tone, type Verdict } from './status';
 
 export type PlanSpec = Spec<'RecoveryPlan'>;
 export type Stage = Item<PlanSpec['stages']>;
@@ -16,6 +16,8 @@ export interface Plan {
   spec: PlanSpec;
   status: Status<'RecoveryPlan'>;
   readiness: Verdict;
+  /** Why the plan is invalid, if it is. */
+  invalid?: string;
   forecast: Verdict;
 }
 
@@ -40,19 +42,25 @@ function forecastOf({ forecast, conditions }: Status<'RecoveryPlan'>): Verdict {
     : { tone: 'unknown', label: `About ${time}`, detail };
 }
 
-export function planOf({ name, object: { meta, spec, status = {} } }: Resource<'RecoveryPlan'>): Plan {
+export function planOf({ name, object: { meta, spec, status = {} } }: Resource<'RecoveryPlan'>, groups: Group[]): Plan {
   const ready = findCondition(status.conditions, 'Ready');
-  const readiness: Verdict = !ready
+  const own: Verdict = !ready
     ? { tone: 'unknown', label: 'Pending' }
-    : ready.status === 'True'
-      ? { tone: 'success', label: 'Ready' }
-      : { tone: 'warning', label: 'Not ready' };
+    : {
+        tone: ready.status === 'True' ? 'success' : 'warning',
+        label: ready.status === 'True' ? 'Ready' : 'Not ready',
+        detail: ready.message,
+      };
+  const members = new Set(status.groups);
+  // The groups are sorted, the most urgent first.
+  const worst = groups.find((group) => members.has(group.id))?.readiness ?? own;
   return {
     name,
     uid: meta?.uid ?? '',
     spec,
     status,
-    readiness: { ...readiness, detail: ready?.message },
+    readiness: SEVERITY[worst.tone] < SEVERITY[own.tone] ? worst : own,
+    invalid: ready?.reason === 'Invalid' ? ready.message : undefined,
     forecast: forecastOf(status),
   };
 }
@@ -79,7 +87,7 @@ export const runOf = ({ name, object: { meta, spec, status = {} } }: Resource<'R
   isOpen: !status.state,
   verdict: runVerdict(status),
   spec,
-  status,
+  status: { ...status, message: status.summary ?? status.message },
 });
 
 /** The groups of each stage. A group belongs to the first stage that names or selects it. */
@@ -110,16 +118,9 @@ export const isGroupStep = (step: RunStep) => step.name.includes('/');
 
 export const awaitsDecision = (run: Run, step: RunStep) => run.isOpen && (step.state === 'Waiting' || !!step.paused);
 
-/** The decisions that the control plane accepts for a step. It checks them again. */
-export function decisionsFor({ spec, status }: Run, step: RunStep): Decision[] {
-  if (status.needsConfirmation) return ['Confirm'];
-  const isApproval =
-    !!status.plan && allSteps(status.plan.resolved).some((one) => one.name === step.name && one.approval);
-  const decisions: Decision[] = step.state === 'Waiting' ? ['Approve', 'Reject'] : ['Retry'];
-  if (isGroupStep(step) && status.force === 'Lapsed') decisions.push('Confirm');
-  if (!isApproval || spec.type === 'emergency') decisions.push('Skip');
-  return decisions;
-}
+/** Names are generated, so a run is called by what it does. */
+export const runTitle = ({ spec, status }: Run) =>
+  `${words(spec.type ?? 'planned')} ${spec.plan ? `run of ${spec.plan}` : `recovery on ${status.targetCluster ?? spec.targetCluster}`}`;
 
 const STEP_TONES: Record<RunStep['state'], Tone> = {
   Pending: 'neutral',
@@ -134,9 +135,10 @@ const STEP_TONES: Record<RunStep['state'], Tone> = {
   Skipped: 'warning',
 };
 
-export function stepVerdict({ state, dataLoss }: RunStep): Verdict {
+export function stepVerdict({ state, dataLoss, overrides }: RunStep): Verdict {
   if (state === 'Succeeded' && dataLoss && dataLoss !== 'NoLoss')
     return { tone: 'warning', label: 'Succeeded, data may be lost' };
+  if (state === 'Succeeded' && overrides) return { tone: 'warning', label: 'Succeeded, checks overridden' };
   return {
     tone: STEP_TONES[state] ?? 'unknown',
     label: state === 'Held' ? 'Stopped and verified' : state === 'Waiting' ? 'Waiting for approval' : words(state),

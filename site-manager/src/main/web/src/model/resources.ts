@@ -1,13 +1,20 @@
 import type { Condition, Fact, Located } from '../api/types';
+import type { Finding } from './finding';
 import type { Risk } from './loss';
 
 export const QUORUM = 'quorum';
+
+export type Availability = 'Running' | 'CannotWrite' | 'Stopped' | 'Down' | 'Unknown';
 
 /** A ProtectionGroup, reduced by the server's ConsoleObject to what lists need. */
 export interface GroupSummary {
   /** Names, with the namespace if it is not the group's. */
   vms: string[];
   running?: number;
+  /** The availability of the other VMs. */
+  unavailable?: Record<string, Availability>;
+  /** Without those that only advise. */
+  findings?: Finding[];
   activeCluster?: string;
   ownershipEpoch?: number;
   priority?: number;

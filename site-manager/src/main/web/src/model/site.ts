@@ -2,7 +2,7 @@ import type { Fact, Item, Status } from '../api/types';
 import { parseTime } from '../lib/format';
 import type { Verdict } from './status';
 
-export type SiteStatus = Item<Status<'ProtectionZone'>['sites']>['verdict'];
+export type SiteStatus = Item<Status<'ProtectionZone'>['sites']>['verdict'] | 'Checking';
 
 export interface Site {
   name: string;
@@ -38,8 +38,13 @@ export const SITE_STATUS: Record<SiteStatus, Verdict> = {
   },
   NoDrbd: {
     tone: 'warning',
-    label: 'DRBD 9 not loaded',
+    label: 'Replication not installed',
     detail: 'No node can hold a replica. Load the DRBD 9 kernel module on the storage nodes.',
+  },
+  Checking: {
+    tone: 'unknown',
+    label: 'Checking',
+    detail: 'It has just stopped answering. Within a few seconds, it is known whether it is down.',
   },
   Unknown: {
     tone: 'unknown',
@@ -53,7 +58,11 @@ export function sitesOf(zone?: Fact<'ProtectionZone'>): Site[] {
   return (['primary', 'dr'] as const).map((role) => {
     const { name } = zone.spec[role];
     const observed = zone.status?.sites?.find((site) => site.name === name);
-    const status = observed && observed.verdict in SITE_STATUS ? observed.verdict : 'Unknown';
+    const status = observed?.checking
+      ? 'Checking'
+      : observed && observed.verdict in SITE_STATUS
+        ? observed.verdict
+        : 'Unknown';
     return { name, role, status, since: parseTime(observed?.since), healthChecks: observed?.witnesses ?? [] };
   });
 }

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { failoverVerdict, manualCommands, stepSeconds, stepsOf } from './failover';
 import { failover, group, read, resource, unreachable, zone } from './fixtures';
 import { type Curve, extended, joined, total } from './history';
-import { decisionsFor, groupsByStage } from './plan';
+import { groupsByStage } from './plan';
+import { asStale } from './state';
 import { conditionTone } from './status';
 
 const vm = (cluster: string, name: string, printableStatus = 'Running') =>
@@ -105,12 +106,12 @@ test('the current step counts until now', () => {
 });
 
 test('the commands of running failovers make one line for each node', () => {
-  const waiting = (name: string, ...commands: string[]) =>
-    failover(name, { status: 'InProgress', operation: { commands } });
+  const waiting = (name: string, ...commands: string[][]) =>
+    failover(name, { status: 'InProgress', manualCommands: commands.map(([node, command]) => ({ node, command })) });
   const { failovers } = read(
-    waiting('b', 'on n2: x && y'),
-    waiting('a', 'on n10: z', 'on n2, which has older data: w'),
-    failover('c', { state: 'Completed', operation: { commands: ['on n2: old'] } }),
+    waiting('b', ['n2', 'x && y']),
+    waiting('a', ['n10', 'z'], ['n2', 'w']),
+    failover('c', { state: 'Completed', manualCommands: [{ node: 'n2', command: 'old' }] }),
   );
   expect(manualCommands(failovers)).toEqual([
     ['n2', 'x && y; w'],
@@ -142,25 +143,26 @@ test('a group belongs to the first stage that names or selects it', () => {
   expect(groupsByStage({ stages }, groups)).toEqual([['shop/api'], ['shop/web']]);
 });
 
-test('only an emergency run can skip an approval', () => {
-  const decisions = (type: string, step: object, status: object = {}) => {
-    const resolved = { stages: [{ name: 's', after: [{ name: 'dba', approval: { users: ['u'] } }] }] };
-    const [run] = read(
-      resource('quorum', 'RecoveryRun', 'dr-prod/r', {
-        spec: { type },
-        status: { plan: { resolved }, steps: [step], ...status },
-      }),
-    ).runs;
-    return decisionsFor(run, run.status.steps![0]);
-  };
-  expect(decisions('planned', { name: 'dba', state: 'Waiting' })).toEqual(['Approve', 'Reject']);
-  expect(decisions('emergency', { name: 'dba', state: 'Waiting' })).toEqual(['Approve', 'Reject', 'Skip']);
-  expect(decisions('emergency', { name: 'shop/web', state: 'Failed' }, { force: 'Lapsed' })).toEqual([
-    'Retry',
-    'Confirm',
-    'Skip',
-  ]);
-  expect(decisions('planned', { name: 'dba', state: 'Waiting' }, { needsConfirmation: true })).toEqual(['Confirm']);
+test('a group, its VMs and its plan are as good as its worst finding', () => {
+  const findings = [{ severity: 'Critical', reason: 'CannotWrite', message: 'a cannot write', details: [] }];
+  const plan = resource('quorum', 'RecoveryPlan', 'dr-prod/shop', {
+    status: { groups: ['shop/web'], conditions: [{ type: 'Ready', status: 'True' }] },
+  });
+  const { groups, plans, vms } = read(
+    group('east', { findings, running: 1, unavailable: { a: 'CannotWrite' } }),
+    vm('east', 'a'),
+    vm('east', 'b'),
+    plan,
+  );
+  expect([groups[0].readiness.tone, plans[0].readiness.tone]).toEqual(['danger', 'danger']);
+  expect(vms.map((one) => one.status.label)).toEqual(['Cannot write', 'Running']);
+});
+
+test('nothing stale is good', () => {
+  const fresh = read(zone('Healthy'), group('east', emergency('Unattended')), vm('east', 'a'));
+  const { sites, groups, vms } = asStale(fresh);
+  expect(JSON.stringify(fresh.vms)).toContain('success');
+  expect(JSON.stringify([sites, groups, vms])).not.toMatch(/success|Healthy|Running|"Protected"/);
 });
 
 test('data at risk is the sum of all groups, with gaps where it is unknown', () => {

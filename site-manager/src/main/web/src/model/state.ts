@@ -4,13 +4,16 @@ import { type Failover, failoverOf } from './failover';
 import { type Group, groupsOf } from './group';
 import { type Plan, planOf, type Run, runOf } from './plan';
 import { memoized, QUORUM, type Resource, type Resources } from './resources';
-import { type Site, sitesOf } from './site';
+import { isDown, type Site, sitesOf } from './site';
+import { UNKNOWN, type Verdict } from './status';
 import { type TestFailover, testOf } from './test-failover';
 import { type Vm, vmsOf } from './vm';
 
 /** A deployment as the views need it. Operations are sorted newest first. */
 export interface State {
   zone?: Fact<'ProtectionZone'>;
+  zoneName?: string;
+  isStale?: boolean;
   sites: Site[];
   /** Clusters whose objects are as they were last seen. */
   unreachable: Set<string>;
@@ -63,6 +66,7 @@ export function stateOf(resources: Resources): State {
   let vms: Vm[] | undefined;
   return {
     zone,
+    zoneName: resources.all('ProtectionZone').at(0)?.name,
     sites,
     unreachable,
     groups,
@@ -75,7 +79,7 @@ export function stateOf(resources: Resources): State {
     tests: resources.all('TestFailover').map(testOf).sort(newestFirst),
     plans: resources
       .all('RecoveryPlan')
-      .map(planOf)
+      .map((plan) => planOf(plan, groups))
       .sort((a, b) => byName(a.name, b.name)),
     runs: runs.filter((run) => !run.spec.dryRun),
     dryRunRuns: runs.filter((run) => run.spec.dryRun),
@@ -86,3 +90,37 @@ export function stateOf(resources: Resources): State {
 }
 
 export const usesDrbdOperator = (state: State) => state.zone?.spec.storageModel === 'drbd-operator';
+
+/** The state as it is shown while nothing confirms it. Whatever was good is now unknown. */
+export function asStale(state: State): State {
+  const doubted = (verdict: Verdict) => (verdict.tone === 'danger' ? verdict : UNKNOWN);
+  const groups = new Map(
+    state.groups.map((group): [string, Group] => [
+      group.id,
+      {
+        ...group,
+        running: undefined,
+        isReady: false,
+        replicationHealth: 'Unknown',
+        dataAtRisk: undefined,
+        readiness: doubted(group.readiness),
+        siteLoss: doubted(group.siteLoss),
+      },
+    ]),
+  );
+  return {
+    ...state,
+    isStale: true,
+    groups: [...groups.values()],
+    sites: state.sites.map((site) =>
+      isDown(site) ? site : { ...site, status: 'Unknown', since: undefined, healthChecks: [] },
+    ),
+    plans: state.plans.map((plan) => ({ ...plan, readiness: doubted(plan.readiness) })),
+    vms: state.vms.map((vm) => ({
+      ...vm,
+      power: undefined,
+      status: UNKNOWN,
+      ...(vm.group && { group: groups.get(vm.group.id), siteLoss: doubted(vm.siteLoss), protection: 'Unknown' }),
+    })),
+  };
+}

@@ -1,3 +1,4 @@
+import { CONDITIONS } from '../api/generated/conditions';
 import type { Condition } from '../api/types';
 
 /** `success` means complete and verified. What is not known is `unknown`, never `success`. */
@@ -19,28 +20,15 @@ export const SEVERITY: Record<Tone, number> = {
   success: 6,
 };
 
-/** Conditions that report a problem when they are true. All others do when they are false. */
-const FAULTS = new Set([
-  'Contested',
-  'Frozen',
-  'Leaving',
-  'LeftBehind',
-  'MigratedAway',
-  'PowerContested',
-  'Reprotecting',
-  'RolledBack',
-  'SafetyOverridden',
-  'SplitBrainSuspected',
-  'ValidationFailed',
-]);
-
 export function conditionTone({ type, status, reason }: Condition): Tone {
   // Reprotecting is also false while replicas cannot resync without a repair.
   if (reason === 'StandAlone' || reason === 'ReplicasDiffer') return 'warning';
   if (type === 'Reachable' && reason === 'Stopped') return 'neutral';
   if (status !== 'True' && status !== 'False') return 'unknown';
-  return (status === 'True') === FAULTS.has(type) ? 'warning' : 'success';
+  return (status === 'True') === !!CONDITIONS[type]?.fault ? 'warning' : 'success';
 }
 
 export const findCondition = (conditions: Condition[] | undefined, type: string) =>
   conditions?.find((one) => one.type === type);
+
+export const UNKNOWN: Verdict = { tone: 'unknown', label: 'Unknown' };

@@ -1,7 +1,7 @@
 import { byName, words } from '../lib/format';
-import { type Group, isRecoverable } from './group';
-import { memoized, type Resource } from './resources';
-import { findCondition, type Verdict } from './status';
+import { availabilityOf, type Group, isRecoverable } from './group';
+import { type Availability, memoized, type Resource } from './resources';
+import { findCondition, UNKNOWN, type Verdict } from './status';
 
 export const PROTECTIONS = ['Protected', 'At risk', 'Unknown', 'Unprotected'] as const;
 
@@ -14,6 +14,7 @@ export interface Vm {
   site?: string;
   /** KubeVirt's status; absent if the site is unreachable. */
   power?: string;
+  status: Verdict;
   protection: (typeof PROTECTIONS)[number];
   siteLoss: Verdict;
   /** Disks that cannot be replicated. */
@@ -30,6 +31,14 @@ export interface ProtectionRequest {
   percent?: number;
 }
 
+export const AVAILABILITY: Record<Availability, Verdict> = {
+  Running: { tone: 'success', label: 'Running' },
+  CannotWrite: { tone: 'danger', label: 'Cannot write' },
+  Stopped: { tone: 'neutral', label: 'Stopped' },
+  Down: { tone: 'danger', label: 'Down' },
+  Unknown: UNKNOWN,
+};
+
 const NOT_IN_A_GROUP: Verdict = { tone: 'neutral', label: 'Not protected' };
 const NOT_RECOVERED: Verdict = {
   tone: 'danger',
@@ -41,13 +50,13 @@ const PHASES: Record<string, string> = { CreatingDRBD: 'Preparing disks', Protec
 function requestOf({ name, object: { meta, status = {} } }: Resource<'ProtectionRequest'>): ProtectionRequest {
   const phase = status.phase ?? 'Pending';
   const detail = (phase === 'Syncing' && findCondition(status.conditions, 'Syncing')?.message) || status.message;
-  const percent = phase === 'Syncing' ? /(\d+(?:\.\d+)?) ?%/.exec(detail ?? '')?.[1] : undefined;
+  const percent = phase === 'Syncing' ? status.sync?.percent : undefined;
   const done = phase === 'Protected' && !meta?.deletedAt;
   return {
     name,
     uid: meta?.uid ?? '',
     done,
-    percent: percent ? Number(percent) : undefined,
+    percent,
     verdict: {
       tone: phase === 'Failed' ? 'danger' : done ? 'success' : 'progress',
       label: meta?.deletedAt ? 'Removing' : (PHASES[phase] ?? words(phase)),
@@ -81,11 +90,12 @@ export function vmsOf(
   return Array.from(inventory(resources), ([id, copies]): Vm => {
     const group = groupOf.get(id);
     const home = group
-      ? copies.find((copy) => copy.cluster === group.activeSite)
+      ? copies.find((copy) => copy.cluster === (group.activeSite ?? group.lastFailover?.from))
       : (copies.find((copy) => copy.object.printableStatus === 'Running') ??
         copies.find((copy) => copy.cluster === primary) ??
         copies[0]);
     const { namespace, name, object } = home ?? copies[0];
+    const power = home && !unreachable.has(home.cluster) ? object.printableStatus : undefined;
     const siteLoss = !group ? NOT_IN_A_GROUP : group.notRecovered.includes(name) ? NOT_RECOVERED : group.siteLoss;
     return {
       id,
@@ -94,12 +104,18 @@ export function vmsOf(
       group,
       siteLoss,
       site: siteLoss === NOT_RECOVERED ? undefined : home?.cluster,
-      power: home && !unreachable.has(home.cluster) ? object.printableStatus : undefined,
+      power,
+      // Nothing checks whether an unprotected VM can write, so it is never green.
+      status: group
+        ? AVAILABILITY[availabilityOf(group, name)]
+        : power
+          ? { tone: 'neutral', label: words(power) }
+          : UNKNOWN,
       protection: !group
         ? 'Unprotected'
         : isRecoverable(siteLoss)
           ? 'Protected'
-          : siteLoss.tone === 'unknown'
+          : siteLoss.tone === 'unknown' && availabilityOf(group, name) !== 'Down'
             ? 'Unknown'
             : 'At risk',
       unprotectable: object.unprotectable ?? [],

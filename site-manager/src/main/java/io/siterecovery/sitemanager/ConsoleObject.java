@@ -1,5 +1,7 @@
 package io.siterecovery.sitemanager;
 
+import io.siterecovery.model.ConditionType;
+import io.siterecovery.model.Finding;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -40,18 +42,6 @@ final class ConsoleObject {
                     "replication",
                     "replicationHealth",
                     "dataAtRisk");
-
-    /** Conditions of a group that report a problem when they are true. Others do when not. */
-    private static final Set<String> FAULTS =
-            Set.of(
-                    "Contested",
-                    "Frozen",
-                    "LeftBehind",
-                    "MigratedAway",
-                    "PowerContested",
-                    "Reprotecting",
-                    "SplitBrainSuspected",
-                    "ValidationFailed");
 
     /** An object's JSON; empty if the console does not display it, or if it was removed. */
     static Optional<String> of(String cluster, String kind, JsonObject resource) {
@@ -137,7 +127,18 @@ final class ConsoleObject {
                 machines.add(name);
             }
         }
-        int running = machines(status, "Running").size();
+        JsonObject unavailable = unavailable(status);
+        int running = list(status, "virtualMachines").size() - unavailable.size();
+        if (!unavailable.isEmpty()) {
+            shown.put("unavailable", unavailable);
+        }
+        List<JsonObject> problems =
+                list(status, "findings").stream()
+                        .filter(finding -> !Finding.INFO.equals(finding.getString("severity")))
+                        .toList();
+        if (!problems.isEmpty()) {
+            shown.put("findings", new JsonArray(problems));
+        }
         List<String> leftBehind = machines(status, "LeftBehind");
         if (!leftBehind.isEmpty()) {
             shown.put("leftBehind", leftBehind.size()).put("notRecovered", leftBehind);
@@ -176,10 +177,28 @@ final class ConsoleObject {
         return shown.put("vms", machines).put("running", running);
     }
 
+    /**
+     * The availability of each VM that is not running. The last release reports only its power
+     * state.
+     */
+    private static JsonObject unavailable(JsonObject status) {
+        JsonObject unavailable = new JsonObject();
+        for (JsonObject vm : list(status, "virtualMachines")) {
+            String availability =
+                    vm.getString(
+                            "availability",
+                            "Running".equals(vm.getString("state")) ? "Running" : "Unknown");
+            if (!availability.equals("Running")) {
+                unavailable.put(vm.getString("name"), availability);
+            }
+        }
+        return unavailable;
+    }
+
     /** Whether lists need a condition. The page of a group requests all of them. */
     private static boolean isNotable(String type, JsonObject condition) {
         String status = condition.getString("status", "");
-        if (FAULTS.contains(type)) {
+        if (ConditionType.isFault(type)) {
             // Reprotecting is also false while replicas cannot resync without a repair.
             return status.equals("True")
                     || "StandAlone".equals(condition.getString("reason"))

@@ -66,7 +66,10 @@ final class DeploymentFeed {
     /** Identifies the current upstream connection. Data from an earlier one is ignored. */
     private int generation;
 
+    /** When the facts were last known to be current. Opening a stream says nothing about that. */
     private long lastEventAt;
+
+    private long openedAt;
 
     /**
      * Whether a control plane runs the deployment; null if the onboarding API does not report it.
@@ -91,7 +94,7 @@ final class DeploymentFeed {
         viewer.onGone(() -> leave(viewer));
         viewers.add(viewer);
         if (viewers.size() == 1) {
-            if (upstream == null) {
+            if (upstream == null && !listed) {
                 lastEventAt = clock.millis();
             }
             vertx.cancelTimer(lingerTimer);
@@ -139,6 +142,7 @@ final class DeploymentFeed {
             return;
         }
         connecting = true;
+        openedAt = clock.millis();
         FeedReader with = viewers.getFirst();
         calls.stream(with.session().token(), "/deployments/" + deployment + "/resources")
                 .compose(
@@ -296,8 +300,8 @@ final class DeploymentFeed {
     private void heartbeat() {
         FeedPart heartbeat = FeedPart.of(heartbeatText());
         viewers.forEach(viewer -> send(viewer, heartbeat));
-        if (clock.millis() - lastEventAt > IDLE_TIMEOUT_MS && upstream != null) {
-            lastEventAt = clock.millis();
+        if (clock.millis() - Math.max(lastEventAt, openedAt) > IDLE_TIMEOUT_MS
+                && upstream != null) {
             lost("no heartbeat from the onboarding API");
         }
         heartbeats++;

@@ -10,6 +10,9 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +29,14 @@ final class LoginRoutes {
 
     /** The cookie that binds an OIDC login to the browser that started it. */
     private static final String STATE = "site-manager-login";
+
+    /**
+     * The cookie that takes the cause of a failed login to the login page. In the URL, any link
+     * could set that text.
+     */
+    private static final String FAILURE = "site-manager-failure";
+
+    private static final long FAILURE_SECONDS = 60;
 
     /** The fraction of an ID token's lifetime after which it is refreshed. */
     private static final double REFRESH_AFTER = 0.7;
@@ -48,16 +59,42 @@ final class LoginRoutes {
 
     void on(Router router) {
         router.post("/api/session").handler(this::withToken);
-        router.get("/api/login")
-                .handler(
-                        context ->
-                                SiteManager.json(
-                                        context, 200, new JsonObject().put("oidc", oidc != null)));
+        router.get("/api/login").handler(this::methods);
         OidcLogin issuer = oidc;
         if (issuer != null) {
             router.post("/api/login").handler(context -> begin(context, issuer));
             router.get(CALLBACK).handler(context -> finish(context, issuer));
         }
+    }
+
+    private void methods(RoutingContext context) {
+        JsonObject methods = new JsonObject().put("oidc", oidc != null);
+        Cookie failure = context.request().getCookie(FAILURE);
+        if (failure != null) {
+            context.response().addCookie(Sessions.cookie(FAILURE, "", false).setMaxAge(0));
+            methods.put("failure", URLDecoder.decode(failure.getValue(), StandardCharsets.UTF_8));
+        }
+        SiteManager.json(context, 200, methods);
+    }
+
+    /** Answers with the page that ends the issuer's session too, if it has one. */
+    void logOut(RoutingContext context) {
+        Session session = SiteManager.session(context);
+        sessions.close(session);
+        context.response().addCookie(Sessions.cookie(Sessions.COOKIE, "", false).setMaxAge(0));
+        JsonObject next = new JsonObject();
+        if (oidc != null && session.fromIssuer()) {
+            try {
+                next.put("location", oidc.logoutPage());
+            } catch (OidcLogin.Refused e) {
+                next.put(
+                        "notice",
+                        "You are still logged in at the identity provider, because "
+                                + e.getMessage()
+                                + ".");
+            }
+        }
+        SiteManager.json(context, 200, next);
     }
 
     /** The token in the body of a request. */
@@ -72,7 +109,7 @@ final class LoginRoutes {
     private void withToken(RoutingContext context) {
         SecretText token = token(context, "the quorum cluster");
         review(token).orRefuse();
-        Session session = open(context, token, isSecure(context));
+        Session session = open(context, token, isSecure(context), false);
         SiteManager.json(context, 200, new JsonObject().put("user", session.user()));
     }
 
@@ -112,10 +149,14 @@ final class LoginRoutes {
             SecretText token = login.tokens().id();
             Response review = review(token);
             if (!review.ok()) {
-                fail(context, review.message());
+                fail(
+                        context,
+                        review.status() == 401
+                                ? "the identity provider accepted you, but the quorum cluster rejected its ID token. Ask an administrator to check that the API server trusts this issuer and client ID"
+                                : review.message());
                 return;
             }
-            Session session = open(context, token, login.secure());
+            Session session = open(context, token, login.secure(), true);
             renew(issuer, session, login.tokens());
             context.response()
                     .addCookie(Sessions.cookie(STATE, "", login.secure()).setMaxAge(0))
@@ -137,6 +178,19 @@ final class LoginRoutes {
     }
 
     private static void end(RoutingContext context, int status, String message) {
+        if (String.valueOf(context.request().getHeader("Accept")).contains("text/html")) {
+            context.response()
+                    .addCookie(
+                            Sessions.cookie(
+                                            FAILURE,
+                                            URLEncoder.encode(message, StandardCharsets.UTF_8),
+                                            false)
+                                    .setMaxAge(FAILURE_SECONDS))
+                    .setStatusCode(303)
+                    .putHeader("Location", "/")
+                    .end();
+            return;
+        }
         context.response()
                 .setStatusCode(status)
                 .putHeader("Content-Type", "text/plain; charset=utf-8")
@@ -183,8 +237,9 @@ final class LoginRoutes {
         return calls.api(token, HttpMethod.GET, "/deployments?limit=1", null);
     }
 
-    private Session open(RoutingContext context, SecretText token, boolean secure) {
-        Session session = sessions.open(user(token), token);
+    private Session open(
+            RoutingContext context, SecretText token, boolean secure, boolean fromIssuer) {
+        Session session = sessions.open(user(token), token, fromIssuer);
         context.response().addCookie(Sessions.cookie(Sessions.COOKIE, session.id(), secure));
         LOG.atInfo().addKeyValue("user", session.user()).log("logged in");
         return session;

@@ -89,9 +89,17 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
         }
     }
 
-    /** Applies a JSON merge patch. */
+    /**
+     * Applies a JSON merge patch. A ProtectionZone can be patched too, but only the onboarding API
+     * creates and removes one.
+     */
     void patch(RoutingContext context) {
-        Collection objects = collection(context, kind(context), "patch");
+        ResourceKind zone = ResourceKind.PROTECTION_ZONE;
+        Collection objects =
+                collection(
+                        context,
+                        zone.plural().equals(context.pathParam("kind")) ? zone : kind(context),
+                        "patch");
         JsonObject patch = SiteManager.body(context);
         JsonObject patched = objects.call(HttpMethod.PATCH, suffix(context), patch).orRefuse();
         SiteManager.json(context, 200, patched);

@@ -200,6 +200,17 @@ final class OidcLogin {
         return new Finished(tokens, login.redirect().startsWith("https://"));
     }
 
+    /**
+     * The URL has no {@code id_token_hint}, because that token is a credential and never leaves the
+     * server. So the issuer may ask the user to confirm.
+     */
+    String logoutPage() {
+        String endpoint = endpoint("end_session_endpoint");
+        return endpoint
+                + (endpoint.contains("?") ? "&" : "?")
+                + form(Map.of("client_id", issuer.clientId()));
+    }
+
     /** New tokens, shortly before the old ones expire. */
     Tokens refresh(SecretText refresh) {
         Map<String, String> request = new LinkedHashMap<>();

@@ -54,6 +54,14 @@ final class PageFiles {
         router.get("/assets/:file").handler(PageFiles::compressed);
         router.get("/assets/*")
                 .handler(StaticHandler.create(FOLDER + "/assets").setMaxAgeSeconds(FOREVER));
+        router.getWithRegex("/docs/(?<page>runbook|site-manager|status)")
+                .handler(
+                        context ->
+                                context.response()
+                                        .putHeader(
+                                                HttpHeaders.CONTENT_TYPE,
+                                                "text/plain; charset=utf-8")
+                                        .sendFile("manual/" + context.pathParam("page") + ".md"));
         boolean built = PageFiles.class.getResource("/" + FOLDER + "/index.html") != null;
         // The console's router resolves the URLs of its views.
         router.getWithRegex("/(onboard|deployments(/.*)?)?")

@@ -36,7 +36,8 @@ final class Sessions {
             String id,
             Optional<String> name,
             AtomicReference<SecretText> latest,
-            Map<String, SecretText> siteTokens) {
+            Map<String, SecretText> siteTokens,
+            boolean fromIssuer) {
 
         String user() {
             return name.orElse("unknown");
@@ -55,7 +56,7 @@ final class Sessions {
                     .executor(Runnable::run)
                     .build();
 
-    Session open(Optional<String> name, SecretText token) {
+    Session open(Optional<String> name, SecretText token, boolean fromIssuer) {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         Session session =
@@ -63,7 +64,8 @@ final class Sessions {
                         Base64.getUrlEncoder().withoutPadding().encodeToString(id),
                         name,
                         new AtomicReference<>(token),
-                        new ConcurrentHashMap<>());
+                        new ConcurrentHashMap<>(),
+                        fromIssuer);
         sessions.put(session.id(), session);
         return session;
     }

@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.siterecovery.model.Release;
 import io.siterecovery.platform.Configuration.Certificate;
 import io.siterecovery.sitemanager.Sessions.Session;
 import io.vertx.core.Future;
@@ -87,10 +88,11 @@ final class SiteManager extends VerticleBase {
         router.get("/healthz").handler(context -> json(context, 200, new JsonObject()));
         router.route("/api/*").handler(this::rejectCrossOriginWrites);
         router.route("/api/*").handler(RequestBodies::hold);
-        new LoginRoutes(vertx, sessions, calls, settings.issuer()).on(router);
+        LoginRoutes logins = new LoginRoutes(vertx, sessions, calls, settings.issuer());
+        logins.on(router);
         router.route("/api/*").handler(this::authenticate);
         router.get("/api/session").handler(context -> whoAmI(context, calls));
-        router.delete("/api/session").handler(this::logOut);
+        router.delete("/api/session").handler(logins::logOut);
         routeDeployments(router, calls);
         router.route("/api/*").failureHandler(SiteManager::failed);
         PageFiles.serve(router);
@@ -232,13 +234,9 @@ final class SiteManager extends VerticleBase {
                         .put("user", session.user())
                         .put("verified", session.name().isPresent())
                         .put("deployments", names)
+                        .put("version", Release.VERSION)
+                        .put("now", System.currentTimeMillis())
                         .put("mayOnboard", new AccessReviews(calls).mayOnboard(session)));
-    }
-
-    private void logOut(RoutingContext context) {
-        sessions.close(session(context));
-        context.response().addCookie(Sessions.cookie(Sessions.COOKIE, "", false).setMaxAge(0));
-        json(context, 200, new JsonObject());
     }
 
     /** The deployment, and the actions that this user is allowed to perform. */

@@ -1,6 +1,6 @@
 import { Progress } from '@patternfly/react-core';
 import { Link, useNavigate } from 'react-router';
-import { useDeployments, useSession } from '../../api/queries';
+import { serverNow, useDeployments, useSession } from '../../api/queries';
 import type { Deployment } from '../../api/types';
 import { ActionButton } from '../../components/Actions';
 import { DataTable, filterBy } from '../../components/DataTable';
@@ -10,14 +10,18 @@ import { Empty, Loaded, NoAccess } from '../../components/States';
 import { Notice, Status } from '../../components/Status';
 import { Secondary, Subtle } from '../../components/Text';
 import { View } from '../../components/View';
+import { useNow } from '../../feed/context';
 import { count, number, someOf } from '../../lib/format';
 import { pathsOf } from '../../lib/paths';
+import { outageOf } from '../../model/finding';
 import { SITE_STATUS } from '../../model/site';
+import { SEVERITY } from '../../model/status';
 import { LimitsDialog, RemoveDialog, SettingsDialog } from './dialogs';
-import { phaseVerdict } from './phase';
+import { deploymentVerdict } from './phase';
 
-function SiteCell({ deployment: { clusters, sites }, role }: { deployment: Deployment; role: 'primary' | 'dr' }) {
-  const name = clusters?.[role].name;
+function SiteCell({ deployment, role }: { deployment: Deployment; role: 'primary' | 'dr' }) {
+  const name = deployment.clusters?.[role].name;
+  const sites = outageOf(deployment, useNow(5_000)) ? [] : deployment.sites;
   const { tone, label } =
     SITE_STATUS[sites?.find((site) => site.name === name)?.verdict ?? 'Unknown'] ?? SITE_STATUS.Unknown;
   return (
@@ -29,6 +33,10 @@ function SiteCell({ deployment: { clusters, sites }, role }: { deployment: Deplo
     </>
   );
 }
+
+const StatusCell = ({ deployment }: { deployment: Deployment }) => (
+  <Status {...deploymentVerdict(deployment, useNow(5_000))} />
+);
 
 const usage = (title: string, key: 'groups' | 'virtualMachines'): Column<Deployment> => ({
   title,
@@ -65,7 +73,11 @@ const COLUMNS: Column<Deployment>[] = [
       </>
     ),
   },
-  { title: 'Status', sort: (one) => one.phase, cell: (one) => <Status {...phaseVerdict(one)} /> },
+  {
+    title: 'Status',
+    sort: (one) => SEVERITY[deploymentVerdict(one, serverNow()).tone],
+    cell: (one) => <StatusCell deployment={one} />,
+  },
   { title: 'Primary site', cell: (one) => <SiteCell deployment={one} role="primary" /> },
   { title: 'DR site', cell: (one) => <SiteCell deployment={one} role="dr" /> },
   usage('Groups', 'groups'),
@@ -122,7 +134,7 @@ export function DeploymentsPage() {
               rows={items}
               columns={COLUMNS}
               rowKey={(one) => one.name}
-              filters={[filterBy('Status', items, (one) => phaseVerdict(one).label)]}
+              filters={[filterBy('Status', items, (one) => deploymentVerdict(one, serverNow()).label)]}
               rowActions={(one) => [
                 { label: 'Edit settings', run: () => open(<SettingsDialog deployment={one} />) },
                 { label: 'Edit limits', unavailable, run: () => open(<LimitsDialog deployment={one} />) },

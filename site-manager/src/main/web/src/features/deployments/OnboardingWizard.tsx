@@ -29,6 +29,7 @@ const BLANK: Order = {
   name: '',
   storageModel: 'linstor',
   protocol: 'C',
+  drbdActions: 'Agent',
   clusters: { primary: { name: '', kubeconfig: '' }, dr: { name: '', kubeconfig: '' } },
 };
 
@@ -86,6 +87,7 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
   const file = { ...order, clusters: { primary: masked(primary), dr: masked(dr) } };
   return (
     <StepWizard
+      hasUnsavedInput={order !== BLANK && !create.isSuccess}
       onClose={() => void navigate('/deployments')}
       onSave={() => create.mutate(undefined, { onSuccess: () => onCreated(order.name) })}
     >
@@ -175,7 +177,7 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
               [ROLES.dr]: dr.name,
               Storage: `${order.storageModel === 'linstor' ? 'LINSTOR' : 'DRBD Operator'}, ${order.protocol === 'C' ? 'synchronous' : 'asynchronous'}`,
               'Site loss': order.failureResponse === 'Automatic' ? 'Fail over automatically' : 'Wait for a user',
-              'DRBD commands': order.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
+              'Storage commands': order.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
             }}
           />
           <Equivalent manifest={file} command={command('pgctl deployment create', ['-f', `${order.name}.yaml`])} />

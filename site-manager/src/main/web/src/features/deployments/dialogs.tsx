@@ -1,10 +1,11 @@
 import { Content } from '@patternfly/react-core';
 import { useState } from 'react';
 import { pathOf, request } from '../../api/client';
-import { queryClient } from '../../api/queries';
+import { queryClient, useDeploymentSettings } from '../../api/queries';
 import type { Deployment, Onboarding } from '../../api/types';
 import { ActionDialog } from '../../components/ActionDialog';
 import { CheckField, ListField } from '../../components/fields';
+import { Notice } from '../../components/Status';
 import { command } from '../../lib/shell';
 import { apiCommand } from './apiCommand';
 import { LimitFields, PolicyFields } from './settings';
@@ -34,13 +35,15 @@ export function LimitsDialog({ deployment }: { deployment: Deployment }) {
 
 export function SettingsDialog({ deployment }: { deployment: Deployment }) {
   const [change, setChange] = useState<Change>({});
+  const isDenied = useDeploymentSettings(deployment.name).data?.may.change === false;
   const value = { ...(deployment as Change), ...change };
   return (
     <ActionDialog
       title={`Settings of ${deployment.name}`}
-      isDisabled={!Object.keys(change).length}
+      isDisabled={isDenied || !Object.keys(change).length}
       {...changeProps(deployment.name, change)}
     >
+      {isDenied && <Notice tone="info" title="You do not have permission to change this deployment." />}
       <ListField
         label="Namespaces"
         help="Separated by commas. VMs in a namespace that you remove are no longer protected."

@@ -1,5 +1,6 @@
 import type { Deployment } from '../../api/types';
-import type { Tone, Verdict } from '../../model/status';
+import { findingVerdict, outageOf } from '../../model/finding';
+import { type Tone, UNKNOWN, type Verdict } from '../../model/status';
 
 const TONES: Record<Deployment['phase'], Tone> = {
   Active: 'success',
@@ -17,4 +18,14 @@ export function phaseVerdict({ phase, message, cordoned }: Deployment): Verdict 
     label: phase === 'Observing' ? 'Preflight not passed' : phase,
     detail: message,
   };
+}
+
+/** A deployment is as good as its worst finding. */
+export function deploymentVerdict(deployment: Deployment, now: number): Verdict {
+  const { phase, worstFinding, reportedAt } = deployment;
+  const outage = outageOf(deployment, now);
+  if (outage) return { tone: 'danger', label: outage.title };
+  if (phase !== 'Active') return phaseVerdict(deployment);
+  if (!reportedAt) return UNKNOWN;
+  return worstFinding && worstFinding.severity !== 'Info' ? findingVerdict(worstFinding) : phaseVerdict(deployment);
 }

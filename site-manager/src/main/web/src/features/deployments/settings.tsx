@@ -19,7 +19,7 @@ export const PolicyFields = ({ value, onChange }: { value: Policies; onChange: (
       ]}
     />
     <RadioField
-      label="DRBD commands during a recovery"
+      label="Storage commands during a recovery"
       value={value.drbdActions ?? 'Manual'}
       onChange={(drbdActions) => onChange({ drbdActions })}
       choices={[

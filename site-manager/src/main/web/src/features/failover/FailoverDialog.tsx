@@ -30,7 +30,9 @@ export default function FailoverDialog({
   const navigate = useNavigate();
   const { close } = useDialog();
   const source = otherSite(state.sites, target)!;
-  const [emergency, setEmergency] = useState(isDown(source));
+  const [emergency, setEmergency] = useState(
+    isDown(source) || groups.every((group) => group.findings.some((one) => one.action?.emergency)),
+  );
   const [allowsPartial, setAllowsPartial] = useState(false);
   const [reason, setReason] = useState('');
   const options = { target, emergency, partial: allowsPartial && !emergency };

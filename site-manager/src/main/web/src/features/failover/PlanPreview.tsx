@@ -90,12 +90,12 @@ export function PlanPreview({ plans, isConfirmed }: { plans: ReturnType<typeof u
     <>
       {followed.length > 0 && <PlanTable followed={followed} />}
       {followed.map((one) => {
-        const { name, readiness } = one.plan;
+        const { name, invalid } = one.plan;
         const gap = stageGap(one, isConfirmed);
         return [
-          readiness.tone === 'warning' && (
+          invalid && (
             <Notice key={name} tone="warning" title={`Plan ${name} is invalid`}>
-              The groups that it cannot recover start without it. <Message text={readiness.detail ?? ''} />
+              The groups that it cannot recover start without it. <Message text={invalid} />
             </Notice>
           ),
           gap && (

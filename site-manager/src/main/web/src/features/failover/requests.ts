@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { objects, pathOf, request } from '../../api/client';
+import { hasStatus, objects, pathOf, request } from '../../api/client';
 import { requestManifest, requestName, uniqueSuffix } from '../../api/manifests';
 import { useSession } from '../../api/queries';
 import type { Connection } from '../../feed/connection';
@@ -108,7 +108,7 @@ interface Order extends FailoverOptions {
 export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, partial, allFrom, ...order }: Order) {
   const { name: deployment, connection } = useDeployment();
   const session = useSession();
-  const [suffix] = useState(() => uniqueSuffix(connection.now()));
+  const [suffix, setSuffix] = useState(() => uniqueSuffix(connection.now()));
   const reason = order.reason.trim() || undefined;
   const planOf = new Map(
     order.plans?.followed.flatMap((one) => forecastsOf(one).map(({ group }) => [group.id, one.plan.name] as const)),
@@ -177,16 +177,15 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
   );
   /** Returns what went wrong. A run is never a precondition: if it cannot be created, each group gets its own Failover. */
   const start = async () => {
-    const groups = starting.map(({ group, force, plan }) => ({
-      group: group.name,
-      namespace: group.namespace,
-      force,
-      plan,
-    }));
-    const refusal = await request('POST', pathOf(deployment, 'runs'), { groups, target, emergency, reason }).then(
+    const refusal = await objects.create(deployment, manifest).then(
       () => undefined,
       (error: Error) => error,
     );
+    // The run may exist. Another attempt finds it, whereas single failovers would overtake its stages.
+    if (refusal && hasStatus(refusal, 0, 502, 503, 504)) throw refusal;
+    setSuffix(uniqueSuffix(connection.now()));
+    if (refusal && hasStatus(refusal, 409))
+      throw new Error('Your earlier request has started. Check its progress under Operations.');
     if (!refusal) return [];
     const queue = throttle();
     const errors = await Promise.all(

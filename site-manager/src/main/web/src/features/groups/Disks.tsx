@@ -1,16 +1,16 @@
-import { Progress } from '@patternfly/react-core';
+import { ExpandableSection, Progress } from '@patternfly/react-core';
 import { useDetails } from '../../api/queries';
 import type { Located } from '../../api/types';
 import { SimpleTable } from '../../components/SimpleTable';
 import { Empty, Loaded } from '../../components/States';
 import { Status } from '../../components/Status';
-import { NONE, Secondary } from '../../components/Text';
+import { NONE, Secondary, Time } from '../../components/Text';
 import { Panel } from '../../components/View';
 import { useDeployment, useNow } from '../../feed/context';
-import { byName, bytes, words } from '../../lib/format';
+import { byName, bytes, parseTime } from '../../lib/format';
 import type { Group } from '../../model/group';
-import { siteNamed } from '../../model/site';
-import type { Verdict } from '../../model/status';
+import { otherSite, siteNamed } from '../../model/site';
+import { UNKNOWN, type Verdict } from '../../model/status';
 import { type Agents, isReporting } from '../sites/agents';
 import type { MemberStatus } from './details';
 
@@ -33,11 +33,19 @@ interface Replica {
   };
 }
 
+const STANDBY: Record<string, Verdict> = {
+  InSync: { tone: 'success', label: 'In sync' },
+  Asynchronous: { tone: 'info', label: 'Replicating asynchronously' },
+  Behind: { tone: 'warning', label: 'Behind' },
+  Diverged: { tone: 'danger', label: 'Diverged' },
+};
+
+/** DRBD calls a replica UpToDate even if it is behind or has diverged, so that is never green. */
 function diskVerdict({ disk, client }: Replica['state']['volumes'][number]): Verdict {
   if (disk === 'Diskless' && client) return { tone: 'neutral', label: 'Diskless' };
   return {
-    tone: disk === 'UpToDate' ? 'success' : disk === 'Failed' || disk === 'Diskless' ? 'danger' : 'warning',
-    label: words(disk),
+    tone: disk === 'UpToDate' ? 'neutral' : disk === 'Failed' || disk === 'Diskless' ? 'danger' : 'warning',
+    label: disk,
   };
 }
 
@@ -88,50 +96,60 @@ export function Disks({ group, members }: { group: Group; members: MemberStatus[
         // The last report of a node that has gone silent says nothing about the present.
         const isCurrent = ({ cluster, namespace: node }: Located<Replica>) =>
           isReporting(agents, siteNamed(state.sites, cluster), node, now);
-        return disks.map(({ vm, pvc, drbdResource, volume = 0 }) => {
+        return disks.map(({ vm, pvc, drbdResource, volume = 0, standby = '', lastInSync }) => {
           const own = ({ object }: Located<Replica>) => object.state.volumes.find((one) => one.volume === volume);
           const rows = replicas.filter((replica) => replica.name === drbdResource);
           const size = rows.map((row) => own(row)?.sizeBytes).find(Boolean);
           return (
             <Panel key={`${vm}/${pvc}`} title={<span className="sr-wrap">{pvc}</span>}>
               <Secondary>
-                <span className="sr-wrap">
-                  {[`VM ${vm}`, size && bytes(size), drbdResource && `DRBD resource ${drbdResource}`]
-                    .filter(Boolean)
-                    .join(' · ')}
-                </span>
+                <span className="sr-wrap">{[`VM ${vm}`, size && bytes(size)].filter(Boolean).join(' · ')}</span>
               </Secondary>
-              {rows.length === 0 ? (
-                <Status tone="unknown" label="No node agent reports a replica" />
-              ) : (
-                <SimpleTable
-                  label={`Replicas of ${pvc}`}
-                  rows={rows}
-                  columns={[
-                    { title: 'Site', width: 15, cell: (row) => row.cluster },
-                    { title: 'Node', width: 20, cell: (row) => row.namespace },
-                    { title: 'Role', width: 15, cell: (row) => (isCurrent(row) ? row.object.state.role : NONE) },
-                    {
-                      title: 'Disk',
-                      width: 20,
-                      cell: (row) => {
-                        const disk = own(row);
-                        return (
-                          <Status
-                            {...(isCurrent(row) && disk
-                              ? diskVerdict(disk)
-                              : { tone: 'unknown', label: 'Not reporting' })}
-                          />
-                        );
+              <div>
+                Replica on {otherSite(state.sites, group.activeSite)?.name ?? 'the standby site'}:{' '}
+                <Status {...((!state.isStale && STANDBY[standby]) || UNKNOWN)} />
+                {lastInSync && (
+                  <Secondary>
+                    Last in sync at <Time at={parseTime(lastInSync)} />
+                  </Secondary>
+                )}
+              </div>
+              <ExpandableSection toggleText={`Technical details of ${pvc}`}>
+                <Secondary>
+                  <span className="sr-wrap">DRBD resource {drbdResource ?? 'unknown'}</span>
+                </Secondary>
+                {rows.length === 0 ? (
+                  <Status tone="unknown" label="No node agent reports a replica" />
+                ) : (
+                  <SimpleTable
+                    label={`Replicas of ${pvc}`}
+                    rows={rows}
+                    columns={[
+                      { title: 'Site', width: 15, cell: (row) => row.cluster },
+                      { title: 'Node', width: 20, cell: (row) => row.namespace },
+                      { title: 'Role', width: 15, cell: (row) => (isCurrent(row) ? row.object.state.role : NONE) },
+                      {
+                        title: 'Disk',
+                        width: 20,
+                        cell: (row) => {
+                          const disk = own(row);
+                          return (
+                            <Status
+                              {...(isCurrent(row) && disk
+                                ? diskVerdict(disk)
+                                : { tone: 'unknown', label: 'Not reporting' })}
+                            />
+                          );
+                        },
                       },
-                    },
-                    {
-                      title: 'Replication',
-                      cell: (row) => (isCurrent(row) ? <Connections replica={row.object} volume={volume} /> : NONE),
-                    },
-                  ]}
-                />
-              )}
+                      {
+                        title: 'Replication',
+                        cell: (row) => (isCurrent(row) ? <Connections replica={row.object} volume={volume} /> : NONE),
+                      },
+                    ]}
+                  />
+                )}
+              </ExpandableSection>
             </Panel>
           );
         });

@@ -1,5 +1,6 @@
+import { ExpandableSection } from '@patternfly/react-core';
 import type { ReactNode } from 'react';
-import { useParams } from 'react-router';
+import { Link, useParams } from 'react-router';
 import { ActionButton, ActionsMenu } from '../../components/Actions';
 import { Conditions } from '../../components/Conditions';
 import { RiskPanel } from '../../components/RiskPanel';
@@ -10,16 +11,17 @@ import { Facts, Message, NONE, Secondary, Subtle } from '../../components/Text';
 import { NotFound, Panel, RouteTabs, View } from '../../components/View';
 import { Yaml } from '../../components/Yaml';
 import { useDeployment } from '../../feed/context';
-import { words } from '../../lib/format';
-import { type Group, replicationVerdict } from '../../model/group';
+import { duration } from '../../lib/format';
+import { availabilityOf, type Group, replicationVerdict } from '../../model/group';
 import { otherSite } from '../../model/site';
-import type { Verdict } from '../../model/status';
+import { AVAILABILITY } from '../../model/vm';
+import { FindingList } from '../findings/FindingList';
 import { HistoryTable } from '../operations/HistoryTable';
 import { TestsTable } from '../operations/TestsTable';
 import { remedies, useGroupActions } from './actions';
 import { BootOrder } from './BootOrder';
 import { LastTest, RunningVms } from './cells';
-import { type GroupDetails, manifestOf, type MemberStatus, placeOf, useGroupDetails } from './details';
+import { type GroupDetails, manifestOf, placeOf, useGroupDetails } from './details';
 import { Disks } from './Disks';
 import { SyncedResources } from './SyncedResources';
 
@@ -48,7 +50,7 @@ function Summary({ group, details: { current, original } }: TabProps) {
                 </>
               ),
               'Standby site': otherSite(state.sites, group.activeSite)?.name,
-              'Planned failover': <Status {...group.readiness} />,
+              Status: <Status {...group.readiness} />,
               'Site loss': <Status {...group.siteLoss} />,
               Replication: (
                 <>
@@ -59,6 +61,7 @@ function Summary({ group, details: { current, original } }: TabProps) {
               'Last test': <LastTest group={group} />,
               'Test schedule':
                 spec.testSchedule && `${spec.testSchedule.cron} (${spec.testSchedule.timeZone ?? 'UTC'})`,
+              'Recovery point objective': spec.rpoSeconds && duration(spec.rpoSeconds),
               Priority: `${group.priority} (1 is the highest)`,
               'Stored in': original && placeOf(original),
             }}
@@ -74,33 +77,20 @@ function Summary({ group, details: { current, original } }: TabProps) {
         <Notice key={warning} tone="warning" title={<Message text={warning} />} />
       ))}
       <Panel title="Conditions">
-        <Conditions conditions={status?.conditions} />
+        <ExpandableSection toggleText="Show technical details">
+          <Conditions conditions={status?.conditions} />
+        </ExpandableSection>
       </Panel>
     </>
   );
 }
 
-function memberVerdict(group: Group, name: string, vm?: MemberStatus): Verdict {
-  if (group.notRecovered.includes(name)) return { tone: 'danger', label: 'Not recovered' };
-  if (!vm || group.running === undefined) return { tone: 'unknown', label: 'Unknown' };
-  return {
-    tone:
-      vm.state === 'Running'
-        ? 'success'
-        : vm.state === 'Stopped'
-          ? 'neutral'
-          : /ing$/.test(vm.state) && vm.state !== 'NotRunning'
-            ? 'progress'
-            : 'warning',
-    label: words(vm.state),
-  };
-}
-
 function Members({ group, details: { current } }: TabProps) {
   const { spec, status } = current.object;
+  const { paths } = useDeployment();
   const members = group.vms.map((name) => spec.virtualMachines?.find((one) => one.name === name) ?? { name });
   const observed = new Map(status?.virtualMachines?.map((vm) => [vm.name, vm]));
-  const verdict = (name: string) => memberVerdict(group, name, observed.get(name));
+  const verdict = (name: string) => AVAILABILITY[availabilityOf(group, name)];
   return (
     <>
       <Panel title="Boot order">
@@ -112,7 +102,7 @@ function Members({ group, details: { current } }: TabProps) {
           label="Members"
           rows={members}
           columns={[
-            { title: 'Name', cell: ({ name }) => name },
+            { title: 'Name', cell: ({ name }) => <Link to={paths.vm(`${group.namespace}/${name}`)}>{name}</Link> },
             {
               title: 'Status',
               cell: ({ name }) => (
@@ -155,7 +145,7 @@ function GroupView({ group }: { group: Group }) {
       {() => (details ? render({ group, details }) : <Loading />)}
     </Loaded>
   );
-  const { tone, label, detail } = group.readiness;
+  const { tone, label } = group.readiness;
   const fixes = remedies(actions, group);
   return (
     <View
@@ -167,18 +157,14 @@ function GroupView({ group }: { group: Group }) {
         <>
           <ActionButton variant="primary" action={actions.failOver(group)} />
           <ActionButton action={actions.test(group)} />
-          <ActionsMenu actions={[actions.edit(group), actions.delete(group)]} />
+          <ActionsMenu actions={[...fixes, actions.edit(group), actions.delete(group)]} />
         </>
       }
     >
-      {(tone !== 'success' || fixes.length > 0) && (
-        <Notice
-          tone={tone}
-          title={tone === 'warning' ? `${label}: a planned failover would be refused` : label}
-          actionLinks={fixes.length > 0 && fixes.map((fix) => <ActionButton key={fix.label} size="sm" action={fix} />)}
-        >
-          {detail && <Message text={detail} />}
-        </Notice>
+      {group.findings.length > 0 && !state.isStale && (
+        <Panel title="Needs attention">
+          <FindingList findings={group.findings} />
+        </Panel>
       )}
       <RouteTabs
         base={paths.group(group.id)}

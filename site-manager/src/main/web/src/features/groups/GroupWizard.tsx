@@ -5,7 +5,7 @@ import { useLocation, useNavigate, useParams } from 'react-router';
 import { objects } from '../../api/client';
 import { manifest, nameError } from '../../api/manifests';
 import { Code } from '../../components/Code';
-import { RadioField, SelectField, TextField } from '../../components/fields';
+import { LabelsField, RadioField, SelectField, TextField } from '../../components/fields';
 import { Empty, Loaded, Loading } from '../../components/States';
 import { Notice } from '../../components/Status';
 import { Facts, Subtle } from '../../components/Text';
@@ -17,6 +17,7 @@ import { byName, someOf } from '../../lib/format';
 import type { Group } from '../../model/group';
 import { QUORUM } from '../../model/resources';
 import { deadlocked, type GroupSpec, manifestOf, placeOf, type StoredGroup, useGroupDetails } from './details';
+import { isCompleteDnsName } from './DnsNames';
 import { MAX_MEMBERS, Options, OrderVms, PickVms } from './wizardSteps';
 import { WriteError } from './WriteError';
 
@@ -75,8 +76,15 @@ function GroupWizard({
     : isTaken
       ? `The namespace ${namespace} already has a group with this name.`
       : nameError(name);
-  const hasMembers = (members.length > 0 || 'selector' in spec) && members.length <= MAX_MEMBERS;
-  const firstInvalid = invalidName || !hasMembers ? 1 : deadlocked(members).length ? 2 : Infinity;
+  const hasMembers = (members.length > 0 || !!spec.selector) && members.length <= MAX_MEMBERS;
+  const firstInvalid =
+    invalidName || !hasMembers
+      ? 1
+      : deadlocked(members).length
+        ? 2
+        : spec.dns?.some((one) => !isCompleteDnsName(one))
+          ? 3
+          : Infinity;
   const removed =
     stored?.object.spec.virtualMachines
       ?.map((member) => member.name)
@@ -95,7 +103,11 @@ function GroupWizard({
     change({ virtualMachines: virtualMachines.length ? virtualMachines : undefined });
 
   return (
-    <StepWizard onClose={() => void navigate(group ? paths.group(group.id) : paths.groups)} onSave={submit}>
+    <StepWizard
+      hasUnsavedInput={stored ? spec !== stored.object.spec : !!name || members.length > 0}
+      onClose={() => void navigate(group ? paths.group(group.id) : paths.groups)}
+      onSave={submit}
+    >
       <WizardStep id="vms" name="Virtual machines" footer={{ isNextDisabled: firstInvalid <= 1 }}>
         <div className="sr-stack">
           <Form onSubmit={(event) => event.preventDefault()}>
@@ -120,16 +132,28 @@ function GroupWizard({
                 choices={[...new Set([...namespaces, namespace])].map((value) => ({ value, label: value }))}
                 onChange={(next) => {
                   setNamespace(next);
-                  setMembers([]);
+                  change({
+                    virtualMachines: undefined,
+                    selector: spec.selector && { ...spec.selector, namespace: next },
+                  });
                 }}
+              />
+              <LabelsField
+                label="Also add VMs with these labels"
+                help="New VMs with these labels join automatically."
+                value={spec.selector?.matchLabels}
+                onChange={(matchLabels) =>
+                  change({
+                    selector:
+                      matchLabels || spec.selector?.matchExpressions
+                        ? { ...spec.selector, namespace, matchLabels }
+                        : undefined,
+                  })
+                }
               />
             </div>
           </Form>
-          {'selector' in spec && (
-            <Notice tone="info" title="This group also selects VMs by label">
-              The selector is kept as it is.
-            </Notice>
-          )}
+
           <PickVms key={namespace} namespace={namespace} groupId={group?.id} members={members} onChange={setMembers} />
         </div>
       </WizardStep>
@@ -141,7 +165,12 @@ function GroupWizard({
       >
         <OrderVms members={members} onChange={setMembers} />
       </WizardStep>
-      <WizardStep id="options" name="Options" isDisabled={firstInvalid < 3}>
+      <WizardStep
+        id="options"
+        name="Options"
+        isDisabled={firstInvalid < 3}
+        footer={{ isNextDisabled: firstInvalid <= 3 }}
+      >
         <Options spec={spec} onChange={change} />
       </WizardStep>
       <WizardStep

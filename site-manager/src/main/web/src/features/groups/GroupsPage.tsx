@@ -1,7 +1,6 @@
-import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
-import { Link, useNavigate } from 'react-router';
-import { ActionsMenu } from '../../components/Actions';
+import { Link } from 'react-router';
+import { ActionButton, ActionsMenu } from '../../components/Actions';
 import { DataTable, filterBy } from '../../components/DataTable';
 import type { Column } from '../../components/SimpleTable';
 import { Empty } from '../../components/States';
@@ -22,7 +21,7 @@ export function GroupsPage() {
     connection,
   } = useDeployment();
   const actions = useGroupActions();
-  const navigate = useNavigate();
+
   const [keys, setKeys] = useState(new Set<string>());
   const selected = groups.filter((group) => keys.has(group.id));
   const bulk = [...sites].reverse().map((target) =>
@@ -31,7 +30,7 @@ export function GroupsPage() {
       selected.filter((group) => group.activeSite && group.activeSite !== target.name),
     ),
   );
-  const create = <Button onClick={() => void navigate(paths.newGroup)}>Create protection group</Button>;
+  const create = <ActionButton variant="primary" action={actions.create} />;
   const columns: Column<Group>[] = [
     {
       title: 'Name',
@@ -58,7 +57,7 @@ export function GroupsPage() {
       ),
     },
     {
-      title: 'Planned failover',
+      title: 'Status',
       sort: (group) => SEVERITY[group.readiness.tone],
       cell: (group) => <Status {...group.readiness} />,
     },
@@ -104,7 +103,7 @@ export function GroupsPage() {
           <ActionsMenu
             label={selected.length ? `Actions (${selected.length})` : 'Actions'}
             isDisabled={!selected.length}
-            actions={bulk}
+            actions={[...bulk, actions.repairAll(selected)]}
           />
         )}
         rowActions={(group) => [

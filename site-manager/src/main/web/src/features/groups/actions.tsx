@@ -43,8 +43,17 @@ export function useGroupActions() {
   const unlessBusy = (group: Group, action: Action): Action =>
     isBusy(group) ? { ...action, unavailable: BUSY } : action;
 
+  // An operator may hold a token for the site where a group is stored. A viewer changes nothing.
+  const readOnly = denial('order') && denial('editGroups');
+
   return {
     moveTo,
+    create: { label: 'Create protection group', unavailable: readOnly, run: () => void navigate(paths.newGroup) },
+    repairAll: (groups: Group[]): Action => ({
+      label: 'Repair replicas',
+      unavailable: denial('order') ?? (groups.some(needsRepair) ? undefined : 'No replica is waiting for a repair.'),
+      run: () => open(<RepairDialog groups={groups.filter(needsRepair)} />),
+    }),
     failOver: (group: Group): Action => {
       // A group that a failover left between the sites has no active site.
       const target = group.activeSite ? otherSite(sites, group.activeSite) : siteNamed(sites, group.lastFailover?.to);
@@ -81,11 +90,20 @@ export function useGroupActions() {
             ? 'Resolve split brain'
             : 'Reconnect replicas',
         unavailable: denial('order') ?? (needsRepair(group) ? undefined : 'No replica is waiting for a repair.'),
-        run: () => open(<RepairDialog group={group} />),
+        run: () => open(<RepairDialog groups={[group]} />),
       }),
-    edit: (group: Group): Action => ({ label: 'Edit', run: () => void navigate(`${paths.group(group.id)}/edit`) }),
+    edit: (group: Group): Action => ({
+      label: 'Edit',
+      unavailable: readOnly,
+      run: () => void navigate(`${paths.group(group.id)}/edit`),
+    }),
     delete: (group: Group): Action =>
-      unlessBusy(group, { label: 'Delete', isDanger: true, run: () => open(<DeleteGroupDialog group={group} />) }),
+      unlessBusy(group, {
+        label: 'Delete',
+        unavailable: readOnly,
+        isDanger: true,
+        run: () => open(<DeleteGroupDialog group={group} />),
+      }),
   };
 }
 

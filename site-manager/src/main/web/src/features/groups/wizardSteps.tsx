@@ -10,7 +10,7 @@ import {
 } from '@patternfly/react-core';
 import { useDetails } from '../../api/queries';
 import { DataTable } from '../../components/DataTable';
-import { CheckField, RadioField, SelectField } from '../../components/fields';
+import { CheckField, NumberField, RadioField, SelectField } from '../../components/fields';
 import { MultiSelect } from '../../components/MultiSelect';
 import { ScheduleFields } from '../../components/ScheduleFields';
 import { SimpleTable } from '../../components/SimpleTable';
@@ -23,6 +23,7 @@ import { usesDrbdOperator } from '../../model/state';
 import type { Vm } from '../../model/vm';
 import { BootOrder } from './BootOrder';
 import { DEFAULT_BOOT_GROUP, type GroupSpec, type Member } from './details';
+import { DnsNames } from './DnsNames';
 import { type DiskFact, obstacles } from './eligibility';
 
 export const MAX_MEMBERS = 256;
@@ -223,7 +224,7 @@ export function Options({ spec, onChange }: { spec: GroupSpec; onChange: (change
             label: 'Controlled by the group',
             description:
               spec.desiredState === 'stopped'
-                ? 'All VMs are kept stopped, because desiredState is stopped.'
+                ? 'All VMs are kept stopped, because the group is set to stopped.'
                 : 'All VMs are kept running. A VM that is stopped is started again.',
           },
           {
@@ -247,7 +248,14 @@ export function Options({ spec, onChange }: { spec: GroupSpec; onChange: (change
           },
         ]}
       />
+      <NumberField
+        label="Recovery point objective (RPO) in seconds"
+        help="You are alerted if replication is interrupted for longer."
+        value={spec.rpoSeconds}
+        onChange={(rpoSeconds) => onChange({ rpoSeconds: rpoSeconds || undefined })}
+      />
       <IncludedResources value={spec.include} onChange={(include) => onChange({ include })} />
+      <DnsNames value={spec.dns} onChange={(dns) => onChange({ dns })} />
       <CheckField
         label="Revert changes to synced resources at the standby site"
         help="Otherwise, such drift is only reported."

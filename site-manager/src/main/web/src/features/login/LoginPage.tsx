@@ -10,7 +10,10 @@ import { RETURN_PATH } from './returnPath';
 
 export default function LoginPage({ notice }: { notice?: string }) {
   const [token, setToken] = useState('');
-  const methods = useQuery({ queryKey: ['login'], queryFn: () => request<{ oidc: boolean }>('GET', 'login') });
+  const methods = useQuery({
+    queryKey: ['login'],
+    queryFn: () => request<{ oidc: boolean; failure?: string }>('GET', 'login'),
+  });
   const withToken = useMutation({ mutationFn: () => request('POST', 'session', { token }), onSuccess: reloadSession });
   const withIssuer = useMutation({
     mutationFn: () => request<{ location: string }>('POST', 'login', {}),
@@ -31,6 +34,9 @@ export default function LoginPage({ notice }: { notice?: string }) {
             Disaster recovery for KubeVirt virtual machines.
           </Content>
           {notice && !withToken.error && <Notice tone="info" title={notice} isLiveRegion />}
+          {methods.data?.failure && !withToken.error && (
+            <Notice tone="danger" title={methods.data.failure} isLiveRegion />
+          )}
           <ErrorNotice title="Login failed" error={withToken.error ?? withIssuer.error} />
           {methods.data?.oidc && (
             <>

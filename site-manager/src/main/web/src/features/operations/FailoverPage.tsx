@@ -5,8 +5,8 @@ import { Notice, Status } from '../../components/Status';
 import { Elapsed, Facts, GroupLink, Message, NONE, Time, User } from '../../components/Text';
 import { NotFound, Panel, View } from '../../components/View';
 import { useDeployment } from '../../feed/context';
-import { duration } from '../../lib/format';
-import { failoverVerdict } from '../../model/failover';
+import { bytes, duration } from '../../lib/format';
+import { failoverTitle, failoverVerdict } from '../../model/failover';
 import { lossText } from '../../model/loss';
 import { CancelButton, FailoverSteps, vmVerdict } from './FailoverProgress';
 import { ManualCommands } from './ManualCommands';
@@ -19,7 +19,8 @@ export function FailoverPage() {
   const verdict = failover.dryRun ? { tone: 'info' as const, label: 'Dry run' } : failoverVerdict(failover);
   return (
     <View
-      title={name}
+      title={failoverTitle(failover)}
+      description={name}
       parents={[['Operations', paths.operations]]}
       status={<Status {...verdict} />}
       actions={<CancelButton failover={failover} />}
@@ -42,6 +43,7 @@ export function FailoverPage() {
             'Requested by': <User name={failover.requester} />,
             Duration: <Elapsed from={failover.startedAt} to={failover.finishedAt} />,
             'Data loss': failover.loss && lossText(failover),
+            'Data discarded': failover.discardedBytes !== undefined && bytes(failover.discardedBytes),
             Reason: failover.reason ? <bdi>{failover.reason}</bdi> : undefined,
           }}
         />

@@ -8,7 +8,15 @@ import { InProgressIcon } from '../../components/icons';
 import { useDenial, useDeployment, useNow } from '../../feed/context';
 import { duration } from '../../lib/format';
 import { command } from '../../lib/shell';
-import { type Failover, type FailoverVm, isOpen, STEP_NAMES, stepSeconds, stepsOf } from '../../model/failover';
+import {
+  type Failover,
+  type FailoverVm,
+  isOpen,
+  STEP_NAMES,
+  stepCaveat,
+  stepSeconds,
+  stepsOf,
+} from '../../model/failover';
 import type { Verdict } from '../../model/status';
 
 export function FailoverSteps({ failover }: { failover: Failover }) {
@@ -26,13 +34,14 @@ export function FailoverSteps({ failover }: { failover: Failover }) {
       {steps.map((step) => {
         const seconds = stepSeconds(failover, step, now);
         const isCurrent = isOpen(failover) && failover.step === step;
+        const caveat = isCurrent ? undefined : stepCaveat(failover, step);
         const variant = isCurrent
           ? 'info'
           : step === stoppedAt
             ? 'danger'
             : seconds === undefined
               ? 'pending'
-              : step === 'RollingBack'
+              : step === 'RollingBack' || caveat
                 ? 'warning'
                 : 'success';
         return (
@@ -44,9 +53,15 @@ export function FailoverSteps({ failover }: { failover: Failover }) {
             isCurrent={isCurrent}
             icon={isCurrent ? <InProgressIcon /> : undefined}
             aria-label={
-              { info: 'Current step', danger: 'Stopped', pending: 'Pending', warning: 'Done', success: 'Done' }[variant]
+              {
+                info: 'Current step',
+                danger: 'Stopped',
+                pending: 'Pending',
+                warning: caveat ?? 'Done',
+                success: 'Done',
+              }[variant]
             }
-            description={seconds === undefined ? undefined : duration(seconds)}
+            description={seconds === undefined ? undefined : (caveat ?? duration(seconds))}
           >
             {STEP_NAMES[step]}
           </ProgressStep>
@@ -79,6 +94,7 @@ export function CancelButton({ failover }: { failover: Failover }) {
     <ActionDialog
       title={`Cancel the failover of ${failover.group}?`}
       submitLabel="Cancel and roll back"
+      closeLabel="Keep running"
       isDanger
       command={command('pgctl cancel', [failover.name], { namespace: `dr-${name}` })}
       submit={() => objects.patch(name, 'Failover', failover.name, { cancel: true })}

@@ -8,6 +8,7 @@ import { Status } from '../../components/Status';
 import { Elapsed, GroupLink, Secondary, Time, User } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
 import { downloadCsv } from '../../lib/csv';
+import { bytes } from '../../lib/format';
 import { elapsedSeconds, type Failover, failoverVerdict } from '../../model/failover';
 import { lossText } from '../../model/loss';
 
@@ -21,7 +22,11 @@ const PERIODS: Record<string, number> = {
 
 /** A failover that moved nothing has lost nothing. */
 const lossOf = (failover: Failover) =>
-  failover.type !== 'Repair' && (failover.state === 'completed' || failover.transferred) ? lossText(failover) : '';
+  failover.discardedBytes && failover.state === 'completed'
+    ? `${bytes(failover.discardedBytes)} of diverged data discarded`
+    : failover.type !== 'Repair' && (failover.state === 'completed' || failover.transferred)
+      ? lossText(failover)
+      : '';
 
 const csvRows = (failovers: Failover[]) => [
   [

@@ -3,12 +3,14 @@ import { useState } from 'react';
 import { Link } from 'react-router';
 import { Conditions } from '../../components/Conditions';
 import { Empty } from '../../components/States';
-import { Status } from '../../components/Status';
+import { Notice, Status } from '../../components/Status';
 import { Elapsed, GroupLink, Message, Secondary, User } from '../../components/Text';
 import { Panel, RouteTabs, View } from '../../components/View';
-import { useDeployment } from '../../feed/context';
+import { useDeployment, useNow } from '../../feed/context';
 import { count } from '../../lib/format';
-import { type Failover, failoverVerdict, isOpen } from '../../model/failover';
+import { type Failover, failoverTitle, failoverVerdict, isOpen } from '../../model/failover';
+import { runTitle } from '../../model/plan';
+import { SEVERITY } from '../../model/status';
 import { RunsTable } from '../plans/RunsTable';
 import { CancelButton, FailoverSteps, vmVerdict } from './FailoverProgress';
 import { HistoryTable } from './HistoryTable';
@@ -17,6 +19,8 @@ import { TestsTable } from './TestsTable';
 
 const MAX_EXPANDED = 10;
 const MAX_VMS = 12;
+const MAX_RESULTS = 3;
+const RECENT_MS = 5 * 60_000;
 
 function RunningFailover({ failover }: { failover: Failover }) {
   const { paths } = useDeployment();
@@ -48,6 +52,26 @@ function RunningFailover({ failover }: { failover: Failover }) {
   );
 }
 
+/** The results of the last minutes, so that a failover does not vanish when it ends. */
+function JustFinished() {
+  const { state, paths } = useDeployment();
+  const now = useNow(30_000);
+  return state.failovers
+    .filter((one) => (one.finishedAt ?? 0) > now - RECENT_MS)
+    .sort((a, b) => SEVERITY[failoverVerdict(a).tone] - SEVERITY[failoverVerdict(b).tone])
+    .slice(0, MAX_RESULTS)
+    .map((one) => (
+      <Notice
+        key={one.name}
+        tone={failoverVerdict(one).tone}
+        title={`${failoverTitle(one)}: ${failoverVerdict(one).label}`}
+        isLiveRegion
+      >
+        <Message text={one.message} /> <Link to={paths.failover(one.name)}>View details</Link>
+      </Notice>
+    ));
+}
+
 function Running() {
   const { state, paths } = useDeployment();
   const [showAll, setShowAll] = useState(false);
@@ -65,11 +89,7 @@ function Running() {
       {runs.map((run) => (
         <Panel
           key={run.uid}
-          title={
-            <>
-              Recovery run <Link to={paths.run(run.name)}>{run.name}</Link>
-            </>
-          }
+          title={<Link to={paths.run(run.name)}>{runTitle(run)}</Link>}
           actions={<Status {...run.verdict} />}
         >
           {run.status.message && <Message text={run.status.message} />}
@@ -103,6 +123,7 @@ export function OperationsPage() {
             content: (
               <>
                 <div className="sr-stack sr-no-print">
+                  <JustFinished />
                   <Running />
                 </div>
                 <Panel title="History">{history}</Panel>

@@ -4,16 +4,17 @@ import { Link } from 'react-router';
 import { RiskPanel } from '../../components/RiskPanel';
 import { Empty } from '../../components/States';
 import { Status, StatusIcon } from '../../components/Status';
-import { Ago, Elapsed, Message, Secondary, Subtle } from '../../components/Text';
+import { Ago, Elapsed, Secondary, Subtle } from '../../components/Text';
 import { Panel, View } from '../../components/View';
 import { useDeployment } from '../../feed/context';
-import { number } from '../../lib/format';
+import { number, parseTime } from '../../lib/format';
 import { failoverVerdict, isOpen } from '../../model/failover';
 import { isRecoverable } from '../../model/group';
 import { plotted, riskOfAll } from '../../model/loss';
+import { runTitle } from '../../model/plan';
 import type { Tone, Verdict } from '../../model/status';
 import { PROTECTIONS } from '../../model/vm';
-import { findingsOf } from './attention';
+import { FindingList } from '../findings/FindingList';
 import './overview.css';
 import { Topology } from './Topology';
 
@@ -77,7 +78,7 @@ function ReadinessPanel() {
     <Panel title="Group readiness" actions={groups.length > 0 && <Link to={paths.groups}>View groups</Link>}>
       {groups.length ? (
         <>
-          {bar('Ready for a planned failover', groups.filter((group) => group.readiness.tone === 'success').length)}
+          {bar('Ready for a planned failover', groups.filter((group) => group.isReady).length)}
           {bar('Ready for a site loss', groups.filter((group) => isRecoverable(group.siteLoss)).length)}
         </>
       ) : (
@@ -90,31 +91,21 @@ function ReadinessPanel() {
 }
 
 function AttentionPanel() {
-  const { state, paths } = useDeployment();
-  const findings = findingsOf(state, paths);
+  const { zone, isStale } = useDeployment().state;
+  const { findings, reportedAt } = zone?.status ?? {};
   return (
     <Panel title="Needs attention">
-      {findings.length === 0 ? (
-        <Status tone="success" label="Nothing needs attention" />
+      {isStale || !findings ? (
+        <Status tone="unknown" label="No current findings" />
+      ) : findings.length ? (
+        <FindingList findings={findings} />
       ) : (
-        <ul className="sr-list">
-          {findings.map(({ tone, title, detail, link, to }) => (
-            <li key={title + detail} className="sr-finding">
-              <StatusIcon tone={tone} />
-              <div>
-                {title}
-                {detail && (
-                  <Secondary>
-                    <Message text={detail.split('\n')[0]} />
-                  </Secondary>
-                )}
-              </div>
-              <Link to={to} aria-label={`${link}: ${title}`}>
-                {link}
-              </Link>
-            </li>
-          ))}
-        </ul>
+        <Status tone="success" label="Nothing needs attention" />
+      )}
+      {reportedAt && (
+        <Secondary>
+          Last confirmed <Elapsed from={parseTime(reportedAt)} /> ago
+        </Secondary>
       )}
     </Panel>
   );
@@ -170,7 +161,7 @@ export function OverviewPage() {
       .filter((run) => run.isOpen)
       .map((run) => ({
         key: run.uid,
-        label: run.name,
+        label: runTitle(run),
         to: paths.run(run.name),
         verdict: run.verdict,
         time: <Elapsed from={run.requestedAt} />,

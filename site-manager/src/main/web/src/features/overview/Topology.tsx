@@ -23,9 +23,13 @@ function replication({ sites, groups }: State): Verdict {
 function SiteBox({ site }: { site: Site }) {
   const { state } = useDeployment();
   const vms = state.vms.filter((vm) => vm.site === site.name);
-  const running = state.unreachable.has(site.name)
-    ? 'state unknown'
-    : `${number(vms.filter((vm) => vm.power === 'Running').length)} running`;
+  const tally = ['Running', 'Cannot write', 'Down', 'Unknown']
+    .map((label) => ({ label, amount: vms.filter((vm) => vm.status.label === label).length }))
+    .filter(({ amount }, index) => amount > 0 || index === 0);
+  const running =
+    state.isStale || state.unreachable.has(site.name)
+      ? 'state unknown'
+      : tally.map(({ label, amount }) => `${number(amount)} ${label.toLowerCase()}`).join(', ');
   return (
     <div className={`sr-site sr-${SITE_STATUS[site.status].tone}`}>
       <div className="sr-spread">
@@ -55,7 +59,7 @@ export function Topology() {
   const [primary, dr] = state.sites;
   const link = replication(state);
   const sendsFrom = (site: Site) =>
-    link.tone !== 'danger' && state.groups.some((group) => group.activeSite === site.name);
+    link.tone !== 'danger' && link.tone !== 'unknown' && state.groups.some((group) => group.activeSite === site.name);
   const direction = [
     sendsFrom(primary) && `from ${primary.name} to ${dr.name}`,
     sendsFrom(dr) && `from ${dr.name} to ${primary.name}`,
@@ -78,12 +82,14 @@ export function Topology() {
         <div
           className={arrow.filter(Boolean).join(' ')}
           role="img"
-          aria-label={direction ? `Replicating ${direction}` : 'Not replicating'}
+          aria-label={direction ? `Replicating ${direction}` : link.label}
         />
         <Secondary>
-          {state.groups.length
-            ? `Lag: ${briefRiskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
-            : 'Lag: not measured'}
+          {link.tone === 'unknown'
+            ? 'Lag: unknown'
+            : state.groups.length
+              ? `Lag: ${briefRiskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
+              : 'Lag: not measured'}
         </Secondary>
       </div>
       <SiteBox site={dr} />

@@ -11,7 +11,7 @@ import { Notice } from '../../components/Status';
 import { Message } from '../../components/Text';
 import { useDenial, useDeployment } from '../../feed/context';
 import { command } from '../../lib/shell';
-import { allSteps, awaitsDecision, type Decision, decisionsFor, type Run, type RunStep } from '../../model/plan';
+import { awaitsDecision, type Decision, type Run, type RunStep } from '../../model/plan';
 
 const ANSWER_TIMEOUT_MS = 20_000;
 
@@ -25,10 +25,13 @@ const EFFECTS: Record<Decision, string> = {
     'The run continues. In an emergency run with force, you also confirm again that the source site is powered off.',
 };
 
+const awaitedOf = (run: Run, step: RunStep) => run.status.awaited?.find((one) => one.step === step.name);
+
 function DecisionDialog({ run, step, action }: { run: Run; step: RunStep; action: Decision }) {
   const { name, connection } = useDeployment();
   const [reason, setReason] = useState('');
   const [suffix, setSuffix] = useState(() => uniqueSuffix(connection.now()));
+  const instructions = awaitedOf(run, step)?.instructions;
   const decision = requestName(run.name, suffix);
   const manifest = requestManifest(
     'RecoveryDecision',
@@ -70,6 +73,7 @@ function DecisionDialog({ run, step, action }: { run: Run; step: RunStep; action
         reason: reason.trim(),
       })}
     >
+      {instructions && <Notice tone="info" title={<bdi>{instructions}</bdi>} />}
       <Content component="p">{EFFECTS[action]}</Content>
       <ReasonField value={reason} onChange={setReason} isRequired={action === 'Skip'} />
     </ActionDialog>
@@ -84,15 +88,12 @@ export function Decisions({ run }: { run: Run }) {
   return run.status.steps
     ?.filter((step) => awaitsDecision(run, step))
     .map((step) => {
-      const approval =
-        run.status.plan && allSteps(run.status.plan.resolved).find((one) => one.name === step.name)?.approval;
-      const notApprover = !approval?.users.includes(user)
-        ? 'You are not one of the approvers.'
-        : approval.notRequester && run.status.requestedBy === user
-          ? 'The requester of the run cannot approve it.'
-          : undefined;
+      const { actions = [], approvers = [], instructions } = awaitedOf(run, step) ?? {};
+      const notApprover = approvers.includes(user)
+        ? undefined
+        : `Only ${approvers.join(' or ')} can answer this approval.`;
       const isApproval = step.state === 'Waiting' && !run.status.needsConfirmation;
-      const buttons = decisionsFor(run, step).map((action, index) => (
+      const buttons = actions.map((action, index) => (
         <ActionButton
           key={action}
           size="sm"
@@ -115,10 +116,15 @@ export function Decisions({ run }: { run: Run }) {
           <Message
             text={
               isApproval
-                ? `Approvers: ${approval?.users.join(', ')}`
+                ? `Approvers: ${approvers.join(', ')}`
                 : ((run.status.needsConfirmation ? run.status.message : step.message) ?? '')
             }
           />
+          {instructions && (
+            <p>
+              <bdi>{instructions}</bdi>
+            </p>
+          )}
         </Notice>
       );
     });

@@ -10,6 +10,7 @@ import { Equivalent } from '../../components/Equivalent';
 import { Field, TextField } from '../../components/fields';
 import { Loaded } from '../../components/States';
 import { ErrorNotice, Notice } from '../../components/Status';
+import { UnsavedInput } from '../../components/UnsavedInput';
 import { View } from '../../components/View';
 import { toYaml } from '../../components/Yaml';
 import { useDenial, useDeployment } from '../../feed/context';
@@ -20,6 +21,8 @@ import { parseSpec } from './planYaml';
 function incomplete(spec: PlanSpec): string | undefined {
   if (spec.stages.some((stage) => !stage.name)) return 'Give every stage a name.';
   if (allSteps(spec).some((step) => !step.name)) return 'Give every step a name.';
+  const invalid = [...spec.stages, ...allSteps(spec)].find(({ name }) => nameError(name));
+  if (invalid) return `${invalid.name} is not a valid name. ${nameError(invalid.name)}`;
   return spec.stages.some((stage) => stage.groups?.length || stage.selector)
     ? undefined
     : 'Select at least one protection group.';
@@ -49,6 +52,7 @@ function PlanEditor({ stored }: { stored?: Manifest<'RecoveryPlan'> }) {
     denial ?? (save.isPending ? 'Saving…' : invalidName ? 'Enter a valid name.' : (yaml?.error ?? incomplete(spec)));
   return (
     <Form className="sr-readable" onSubmit={(event) => event.preventDefault()}>
+      {(stored ? spec !== stored.spec : !!name) && <UnsavedInput />}
       {denial && (
         <Notice tone="info" title={denial}>
           You can still write the plan here, and copy its YAML.

@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { useId } from 'react';
-import { Field, ListField, NumberField, TextField } from '../../components/fields';
+import { nameError } from '../../api/manifests';
+import { Field, LabelsField, ListField, NumberField, TextField } from '../../components/fields';
 import { ArrowDownIcon, ArrowUpIcon, PlusCircleIcon, TrashIcon } from '../../components/icons';
 import { MultiSelect } from '../../components/MultiSelect';
 import { ScheduleFields } from '../../components/ScheduleFields';
@@ -24,21 +25,18 @@ function StageFields({
 }) {
   const id = useId();
   const { selector } = stage;
-  const labels = Object.entries(selector?.matchLabels ?? {})
-    .map((label) => label.join('='))
-    .join(', ');
+
   return (
     <>
       <div className="sr-columns sr-narrow">
-        <TextField label="Stage name" isRequired value={stage.name} onChange={(name) => onChange({ name })} />
-        <Field
-          id={id}
-          label="Protection groups"
-          help={
-            selector &&
-            `Also selects the groups in ${selector.namespaces.join(', ')}${labels && ` with ${labels}`}. Edit this in the YAML.`
-          }
-        >
+        <TextField
+          label="Stage name"
+          isRequired
+          value={stage.name}
+          error={stage.name ? nameError(stage.name) : undefined}
+          onChange={(name) => onChange({ name })}
+        />
+        <Field id={id} label="Protection groups">
           <MultiSelect
             id={id}
             label="Protection groups"
@@ -54,6 +52,22 @@ function StageFields({
             }
           />
         </Field>
+      </div>
+      <div className="sr-columns sr-narrow">
+        <ListField
+          label="Also select groups in these namespaces"
+          help="Separated by commas."
+          value={selector?.namespaces ?? []}
+          onChange={(namespaces) => onChange({ selector: namespaces.length ? { ...selector, namespaces } : undefined })}
+        />
+        {selector && (
+          <LabelsField
+            key={stage.name}
+            label="With these labels"
+            value={selector.matchLabels}
+            onChange={(matchLabels) => onChange({ selector: { ...selector, matchLabels } })}
+          />
+        )}
       </div>
       <StepsEditor label="before the groups start" steps={stage.before} onChange={(before) => onChange({ before })} />
       <StepsEditor label="after the groups start" steps={stage.after} onChange={(after) => onChange({ after })} />

@@ -1,11 +1,11 @@
-import { Button } from '@patternfly/react-core';
 import { Link, useNavigate } from 'react-router';
+import { ActionButton } from '../../components/Actions';
 import { DataTable } from '../../components/DataTable';
 import { Empty } from '../../components/States';
 import { Status } from '../../components/Status';
 import { Ago, NONE, Secondary, Subtle } from '../../components/Text';
 import { View } from '../../components/View';
-import { useDeployment } from '../../feed/context';
+import { useDenial, useDeployment } from '../../feed/context';
 import { count, duration } from '../../lib/format';
 import { usePlanActions } from './actions';
 
@@ -16,7 +16,13 @@ export function PlansPage() {
   } = useDeployment();
   const actions = usePlanActions();
   const navigate = useNavigate();
-  const create = <Button onClick={() => void navigate(paths.newPlan)}>Create recovery plan</Button>;
+  const unavailable = useDenial()('editPlans');
+  const create = (
+    <ActionButton
+      variant="primary"
+      action={{ label: 'Create recovery plan', unavailable, run: () => void navigate(paths.newPlan) }}
+    />
+  );
   return (
     <View
       title="Recovery plans"

@@ -13,7 +13,7 @@ import { NotFound, Panel, View } from '../../components/View';
 import { useDenial, useDeployment } from '../../feed/context';
 import { duration, parseTime, someOf } from '../../lib/format';
 import { command } from '../../lib/shell';
-import { isGroupStep, type Run, stepVerdict } from '../../model/plan';
+import { isGroupStep, type Run, runTitle, stepVerdict } from '../../model/plan';
 import { runsOfPlans } from '../../model/site-recovery';
 import { ManualCommands } from '../operations/ManualCommands';
 import { Decisions } from './Decisions';
@@ -37,6 +37,7 @@ function RunActions({ run }: { run: Run }) {
             <ActionDialog
               title={`${label}?`}
               submitLabel={label}
+              closeLabel={verb === 'cancel' ? 'Keep running' : undefined}
               isDanger={verb === 'cancel'}
               command={command(`pgctl plan ${verb}`, [run.name], { deployment: name })}
               submit={() => objects.patch(name, 'RecoveryRun', run.name, { [verb]: true })}
@@ -125,7 +126,8 @@ export function RunPage() {
   const failovers = new Map(state.failovers.map((failover) => [failover.name, failover]));
   return (
     <View
-      title={name}
+      title={runTitle(run)}
+      description={name}
       parents={[['Recovery runs', `${paths.operations}/runs`]]}
       status={<Status {...run.verdict} />}
       actions={<RunActions run={run} />}

@@ -1,4 +1,5 @@
 import { Button, Card, CardBody } from '@patternfly/react-core';
+import { nameError } from '../../api/manifests';
 import { useSession } from '../../api/queries';
 import { CheckField, ListField, NumberField, SelectField, TextField } from '../../components/fields';
 import { PlusCircleIcon, TrashIcon } from '../../components/icons';
@@ -21,6 +22,13 @@ function StepFields({ step, onChange }: { step: PlanStep; onChange: (changes: Pa
           help="User names, separated by commas."
           value={approval.users}
           onChange={(users) => onChange({ approval: { ...approval, users } })}
+        />
+        <TextField
+          label="Instructions"
+          help="What the approver should check first."
+          maxLength={1024}
+          value={approval.instructions ?? ''}
+          onChange={(text) => onChange({ approval: { ...approval, instructions: text || undefined } })}
         />
         <CheckField
           label="The requester cannot approve"
@@ -133,7 +141,13 @@ export function StepsEditor({
                 />
               </div>
               <div className="sr-columns sr-fields">
-                <TextField label="Step name" isRequired value={step.name} onChange={(name) => change({ name })} />
+                <TextField
+                  label="Step name"
+                  isRequired
+                  value={step.name}
+                  error={step.name ? nameError(step.name) : undefined}
+                  onChange={(name) => change({ name })}
+                />
                 <SelectField
                   label="Step type"
                   value={kind}

@@ -22,7 +22,11 @@ export function usePlanActions() {
       unavailable: denial('runPlans') ?? (state.sites.some(isDown) ? 'A test requires both sites.' : undefined),
       run: () => open(<TestPlanDialog plan={plan} />),
     },
-    edit: { label: 'Edit', run: () => void navigate(`${paths.plan(plan.name)}/edit`) },
+    edit: {
+      label: 'Edit',
+      unavailable: denial('editPlans'),
+      run: () => void navigate(`${paths.plan(plan.name)}/edit`),
+    },
     delete: {
       label: 'Delete',
       isDanger: true,

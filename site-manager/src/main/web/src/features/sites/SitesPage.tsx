@@ -18,12 +18,13 @@ import { findingTone, PreflightPanel, usePreflight } from '../deployments/Prefli
 import { useSiteActions } from './actions';
 import { type Agents, heartbeatOf, isReporting } from './agents';
 import { MaintenanceDialog, RotateDialog } from './dialogs';
+import { NetworkMappingsDialog } from './NetworkMappingsDialog';
 
 function Nodes({ site }: { site: Site }) {
   const { name, state } = useDeployment();
   const now = useNow(false);
   const { data, error } = useDetails<Agents>(name, ['agents']);
-  const isCurrent = !state.unreachable.has(site.name);
+  const isCurrent = !state.isStale && !state.unreachable.has(site.name);
   const agent = (node: string): Verdict => {
     if (!data || error) return { tone: 'unknown', label: 'Unknown', detail: error?.message };
     if (isReporting(data, site, node, now)) return { tone: 'success', label: 'Reporting' };
@@ -156,11 +157,8 @@ function SitePanel({ site }: { site: Site }) {
             credential && !isDown(site) ? (
               <Status
                 tone={findingTone(credential)}
-                label={
-                  credential.outcome === 'ok'
-                    ? credential.message.replace(/^issued on [^,]*, e/, 'E')
-                    : credential.message
-                }
+                label={credential.outcome === 'ok' ? 'Valid' : credential.message}
+                detail={credential.message}
               />
             ) : (
               <Status tone="unknown" label={preflight.isFetching && !isDown(site) ? 'Checking' : 'Unknown'} />
@@ -219,17 +217,32 @@ export function SitesPage() {
           <SitePanel key={site.name} site={site} />
         ))}
       </div>
-      <Panel title={`Deployment ${name}`}>
+      <Panel
+        title={`Deployment ${name}`}
+        actions={
+          <ActionButton
+            variant="link"
+            action={{
+              label: 'Edit network mappings',
+              unavailable: denial('change'),
+              run: () => open(<NetworkMappingsDialog />),
+            }}
+          />
+        }
+      >
         <Facts
           columns
           items={{
             Storage: usesDrbdOperator(state) ? 'DRBD Operator' : 'LINSTOR',
             Namespaces: zone.spec.namespaces?.join(', ') ?? 'All',
+            'Network mappings':
+              zone.spec.networkMappings?.map(({ primary, dr }) => `${primary.network} → ${dr.network}`).join(', ') ??
+              'None',
             'When a site goes down':
               zone.spec.failureResponse === 'Automatic'
                 ? `Fail over automatically after ${zone.spec.automaticDelaySeconds ?? 60} s`
                 : 'Wait for a user',
-            'DRBD commands': zone.spec.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
+            'Storage commands': zone.spec.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
           }}
         />
         <Conditions conditions={zone.status?.conditions} />

@@ -1,6 +1,6 @@
 import { Progress } from '@patternfly/react-core';
 import { useState } from 'react';
-import { Link, useNavigate } from 'react-router';
+import { Link } from 'react-router';
 import { type Action, ActionButton } from '../../components/Actions';
 import { DataTable, filterBy } from '../../components/DataTable';
 import { useDialog } from '../../components/dialogs';
@@ -11,54 +11,22 @@ import { Status } from '../../components/Status';
 import { NONE, Subtle } from '../../components/Text';
 import { View } from '../../components/View';
 import { useDenial, useDeployment } from '../../feed/context';
-import { count, words } from '../../lib/format';
+import { count } from '../../lib/format';
 import { usesDrbdOperator } from '../../model/state';
 import { SEVERITY } from '../../model/status';
 import { PROTECTIONS, type Vm } from '../../model/vm';
-import type { Preselection } from '../groups/GroupWizard';
-import { ReplicateDialog, StopReplicatingDialog } from './ReplicationDialogs';
+import { StopReplicatingDialog } from './ReplicationDialogs';
+import { useProtect } from './useProtect';
 
 /** They keep their identity, so that 10,000 rows are not sorted again on every keystroke. */
 const SORT = {
   name: (vm: Vm) => vm.name,
   namespace: (vm: Vm) => vm.namespace,
   site: (vm: Vm) => vm.site ?? '',
-  power: (vm: Vm) => vm.power ?? '',
+  power: (vm: Vm) => SEVERITY[vm.status.tone],
   group: (vm: Vm) => vm.group?.name ?? '',
   siteLoss: (vm: Vm) => SEVERITY[vm.siteLoss.tone],
 };
-
-function useProtect() {
-  const { state, paths } = useDeployment();
-  const denial = useDenial();
-  const { open } = useDialog();
-  const navigate = useNavigate();
-  return (vms: Vm[], label = 'Protect'): Action => {
-    const unreplicated = usesDrbdOperator(state) ? vms.filter((vm) => !vm.request) : [];
-    const blocked = vms.find((vm) => vm.unprotectable.length);
-    const lost = vms.find((vm) => state.unreachable.has(vm.site ?? ''));
-    const unavailable = !vms.length
-      ? 'Select unprotected VMs first.'
-      : blocked
-        ? `${blocked.name} has disks that cannot be replicated: ${blocked.unprotectable.join(', ')}.`
-        : lost
-          ? `${lost.site} is unreachable.`
-          : unreplicated.length
-            ? denial('protect')
-            : vms.some((vm) => vm.request && !vm.request.done)
-              ? 'Wait until the disks are replicated.'
-              : vms.some((vm) => vm.namespace !== vms[0].namespace)
-                ? 'The VMs of a group must be in one namespace.'
-                : undefined;
-    const run = () =>
-      unreplicated.length
-        ? open(<ReplicateDialog vms={unreplicated} />)
-        : void navigate(paths.newGroup, {
-            state: { namespace: vms[0].namespace, vms: vms.map((vm) => vm.name) } satisfies Preselection,
-          });
-    return { label: vms.length === 1 && vms[0].request?.done ? 'Create group' : label, unavailable, run };
-  };
-}
 
 function Replication({ vm }: { vm: Vm }) {
   if (!vm.request) return <Subtle>Not replicated</Subtle>;
@@ -81,10 +49,10 @@ export function VmsPage() {
   const [keys, setKeys] = useState(new Set<string>());
   const selected = keys.size ? vms.filter((vm) => keys.has(vm.id) && !vm.group) : [];
   const columns: Column<Vm>[] = [
-    { title: 'Name', sort: SORT.name, cell: (vm) => vm.name },
+    { title: 'Name', sort: SORT.name, cell: (vm) => <Link to={paths.vm(vm.id)}>{vm.name}</Link> },
     { title: 'Namespace', sort: SORT.namespace, cell: (vm) => vm.namespace },
     { title: 'Site', sort: SORT.site, cell: (vm) => vm.site ?? NONE },
-    { title: 'Status', sort: SORT.power, cell: (vm) => (vm.power ? words(vm.power) : <Subtle>Unknown</Subtle>) },
+    { title: 'Status', sort: SORT.power, cell: (vm) => <Status {...vm.status} /> },
     ...(usesDrbdOperator(state) ? [{ title: 'Replication', cell: (vm: Vm) => <Replication vm={vm} /> }] : []),
     { title: 'Site loss', sort: SORT.siteLoss, cell: (vm) => <Status {...vm.siteLoss} /> },
     {

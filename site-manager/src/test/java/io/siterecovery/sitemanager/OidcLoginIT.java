@@ -158,6 +158,31 @@ class OidcLoginIT {
                         () ->
                                 get("/api/session", session).statusCode() == 200
                                         && !first.containsAll(accepted));
+        HttpRequest logOut =
+                HttpRequest.newBuilder(URI.create(url + "/api/session"))
+                        .header("Origin", url)
+                        .header("Cookie", session.replaceFirst(";.*", ""))
+                        .DELETE()
+                        .build();
+        assertThat(http.send(logOut, BodyHandlers.ofString()).body())
+                .contains(issuerName + "/endsession?client_id=")
+                .doesNotContain("id_token");
+        assertThat(get("/api/session", session).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void a_browser_reads_why_its_login_failed_on_the_login_page() throws Exception {
+        HttpResponse<String> answer =
+                http.send(
+                        HttpRequest.newBuilder(URI.create(url + "/api/login/callback?state=x"))
+                                .header("Accept", "text/html")
+                                .build(),
+                        BodyHandlers.ofString());
+        assertThat(answer.headers().firstValue("Location")).contains("/");
+        assertThat(
+                        get("/api/login", answer.headers().firstValue("Set-Cookie").orElseThrow())
+                                .body())
+                .contains("not started in this browser");
     }
 
     @Test
