@@ -77,7 +77,7 @@ public final class QuickstartCommand implements Callable<Integer> {
                             + " no-quorum, two-at-dr, tiebreaker-dr, tiebreaker-primary,"
                             + " tiebreaker-third, tiebreaker-unreachable, diskless-vm,"
                             + " diskless-vm-no-vote, remote-access, optionally followed by +protocol-a and"
-                            + " +suspend-io (default: auto, a tie-breaker at either site)")
+                            + " +suspend-io (default: tiebreaker-third; auto mixes tie-breakers at both sites)")
     private List<String> layouts = new ArrayList<>();
 
     @Option(
@@ -146,7 +146,7 @@ public final class QuickstartCommand implements Callable<Integer> {
             return TenantLayout.ofDrbdOperator(
                     "deployment", "production", "web-server", "database");
         }
-        TenantLayout tenants = TenantLayout.onboarded(options);
+        TenantLayout tenants = TenantLayout.onboarded(options).withLayout("tiebreaker-third");
         for (String layout : layouts) {
             try {
                 tenants = tenants.withLayout(layout);
