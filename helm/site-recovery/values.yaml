@@ -59,3 +59,5 @@ networkPolicy:
 monitoring:
   objects: IfPresent
   labels: {}
+  consoleUrl: ""
+  docsUrl: ""

@@ -14,6 +14,8 @@ spec:
     matchLabels: {{- include "site-recovery.selector" $this | nindent 6 }}
   endpoints:
     - port: http
+      # Critical alerts are due within a minute.
+      interval: 15s
       {{- if and (eq $component "tenant-manager") $.Values.tenantManager.certificateSecret }}
       scheme: https
       # Prometheus scrapes pod IPs, which are not in the certificate.
@@ -32,7 +34,9 @@ metadata:
   labels: {{- include "site-recovery.labels" $this | nindent 4 }}
     {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  {{- .Files.Get "files/monitoring/alerts.yaml" | nindent 2 }}
+  {{- $console := print "console: \"" (trimSuffix "/" (.Values.monitoring.consoleUrl | default "")) }}
+  {{- $docs := print "runbook: " (trimSuffix "/" (.Values.monitoring.docsUrl | default "docs")) }}
+  {{- .Files.Get "files/monitoring/alerts.yaml" | replace "console: \"" $console | replace "runbook: docs" $docs | nindent 2 }}
 ---
 # Loaded by Grafana's dashboard sidecar.
 apiVersion: v1

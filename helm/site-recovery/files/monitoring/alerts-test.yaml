@@ -130,3 +130,115 @@ tests:
       - expr: count by (reason) (ALERTS{alertname="SiteRecoveryUnprotectedVms",alertstate="firing"})
         eval_time: 70m
         exp_samples: [{labels: '{reason="NotReplicated"}', value: 1}]
+  - name: SiteRecoverySiteDown fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_site_status{tenant="prod",site="primary",status="SiteDown"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoverySiteDown}
+      - {eval_time: 3m, alertname: SiteRecoverySiteDown}
+      - eval_time: 2m
+        alertname: SiteRecoverySiteDown
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod, site: primary}
+            exp_annotations:
+              summary: "The primary site of deployment prod is down."
+              description: "To recover its VMs, run: pgctl failover --all --from primary --emergency --deployment prod"
+              runbook: docs/runbook.md#a-site-is-lost
+              console: "/deployments/prod"
+  - name: SiteRecoveryVmsDown fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="NotRunning"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoveryVmsDown}
+      - {eval_time: 3m, alertname: SiteRecoveryVmsDown}
+      - eval_time: 2m
+        alertname: SiteRecoveryVmsDown
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod}
+            exp_annotations:
+              summary: "Protected VMs of deployment prod are down."
+              description: "To see the VMs and the next step, run: pgctl status"
+              runbook: docs/runbook.md#diagnose-the-problem
+              console: "/deployments/prod"
+  - name: SiteRecoveryVmsCannotWrite fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="CannotWrite"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoveryVmsCannotWrite}
+      - {eval_time: 3m, alertname: SiteRecoveryVmsCannotWrite}
+      - eval_time: 2m
+        alertname: SiteRecoveryVmsCannotWrite
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod}
+            exp_annotations:
+              summary: "VMs of deployment prod cannot write to their disks."
+              description: "Restore replication, or fail them over. To see the VMs and the command, run: pgctl status"
+              runbook: docs/runbook.md#vms-cannot-write
+              console: "/deployments/prod"
+  - name: SiteRecoverySplitBrain fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="SplitBrainSuspected"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoverySplitBrain}
+      - {eval_time: 3m, alertname: SiteRecoverySplitBrain}
+      - eval_time: 2m
+        alertname: SiteRecoverySplitBrain
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod}
+            exp_annotations:
+              summary: "Deployment prod has a split brain."
+              description: "To see the groups and the command that repairs each, run: pgctl status"
+              runbook: docs/runbook.md#repair-a-split-brain
+              console: "/deployments/prod"
+  - name: SiteRecoveryApprovalWaiting fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="RunWaiting"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoveryApprovalWaiting}
+      - {eval_time: 3m, alertname: SiteRecoveryApprovalWaiting}
+      - eval_time: 2m
+        alertname: SiteRecoveryApprovalWaiting
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod}
+            exp_annotations:
+              summary: "VMs of deployment prod are down while a run waits for a decision."
+              description: "To see who must decide, and the command, run: pgctl status"
+              runbook: docs/recovery-plans.md#answer-a-run-that-is-waiting
+              console: "/deployments/prod"
+  - name: SiteRecoveryRecoveryPointMissed fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="RecoveryPointMissed"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoveryRecoveryPointMissed}
+      - {eval_time: 3m, alertname: SiteRecoveryRecoveryPointMissed}
+      - eval_time: 2m
+        alertname: SiteRecoveryRecoveryPointMissed
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod}
+            exp_annotations:
+              summary: "A group of deployment prod misses its recovery point objective."
+              description: "Restore replication. To see the groups, run: pgctl status"
+              runbook: docs/runbook.md#diagnose-the-problem
+              console: "/deployments/prod"
+  - name: SiteRecoveryCannotObserve fires within a minute, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="KafkaUnavailable"}', values: '0 1 1 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoveryCannotObserve}
+      - {eval_time: 3m, alertname: SiteRecoveryCannotObserve}
+      - eval_time: 2m
+        alertname: SiteRecoveryCannotObserve
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod}
+            exp_annotations:
+              summary: "The control plane cannot observe the sites of deployment prod, so it would not notice a site loss."
+              description: "Check Kafka and the quorum cluster. To see the cause, run: pgctl status"
+              runbook: docs/runbook.md#when-the-quorum-cluster-or-kafka-is-lost
+              console: "/deployments/prod"

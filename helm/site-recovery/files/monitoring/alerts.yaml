@@ -1,10 +1,11 @@
 # Prometheus alerting rules. alerts-test.yaml has a test case for each alert.
 groups:
   - name: site-recovery
+    interval: 15s
     rules:
       - alert: SiteRecoveryControlPlaneMissing
         expr: absent(site_recovery_partitions_held) or sum(site_recovery_partitions_held) == 0
-        for: 5m
+        for: 30s
         labels: {severity: critical}
         annotations:
           summary: No control plane instance is managing deployments, so failovers cannot start.
@@ -118,3 +119,67 @@ groups:
           summary: "The control plane is falling behind on Kafka topic {{ $labels.topic }}."
           description: "Consumption pauses when 1,000 records are queued, so the reported state of clusters and disks is stale. Check the control plane's logs: kubectl -n site-recovery logs deployment/control-plane"
           runbook: docs/runbook.md#when-the-quorum-cluster-or-kafka-is-lost
+  # These page within a minute. The control plane has already judged, so they only select findings.
+  - name: site-recovery-findings
+    interval: 10s
+    rules:
+      - alert: SiteRecoverySiteDown
+        expr: max by (tenant, site) (site_recovery_site_status{status="SiteDown"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.site }} site of deployment {{ $labels.tenant }} is down."
+          description: "To recover its VMs, run: pgctl failover --all --from {{ $labels.site }} --emergency --deployment {{ $labels.tenant }}"
+          runbook: docs/runbook.md#a-site-is-lost
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryVmsDown
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason=~"NotRunning|LeftBehind|LeftBetween|AwaitingOperator|FailoverHeld"}) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Protected VMs of deployment {{ $labels.tenant }} are down."
+          description: "To see the VMs and the next step, run: pgctl status"
+          runbook: docs/runbook.md#diagnose-the-problem
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryVmsCannotWrite
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="CannotWrite"}) > 0
+        for: 20s
+        labels: {severity: critical}
+        annotations:
+          summary: "VMs of deployment {{ $labels.tenant }} cannot write to their disks."
+          description: "Restore replication, or fail them over. To see the VMs and the command, run: pgctl status"
+          runbook: docs/runbook.md#vms-cannot-write
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoverySplitBrain
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="SplitBrainSuspected"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Deployment {{ $labels.tenant }} has a split brain."
+          description: "To see the groups and the command that repairs each, run: pgctl status"
+          runbook: docs/runbook.md#repair-a-split-brain
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryApprovalWaiting
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="RunWaiting"}) > 0
+        for: 20s
+        labels: {severity: critical}
+        annotations:
+          summary: "VMs of deployment {{ $labels.tenant }} are down while a run waits for a decision."
+          description: "To see who must decide, and the command, run: pgctl status"
+          runbook: docs/recovery-plans.md#answer-a-run-that-is-waiting
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryRecoveryPointMissed
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="RecoveryPointMissed"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A group of deployment {{ $labels.tenant }} misses its recovery point objective."
+          description: "Restore replication. To see the groups, run: pgctl status"
+          runbook: docs/runbook.md#diagnose-the-problem
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryCannotObserve
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason=~"KafkaUnavailable|QuorumUnreachable|Unknown"}) > 0
+        for: 20s
+        labels: {severity: critical}
+        annotations:
+          summary: "The control plane cannot observe the sites of deployment {{ $labels.tenant }}, so it would not notice a site loss."
+          description: "Check Kafka and the quorum cluster. To see the cause, run: pgctl status"
+          runbook: docs/runbook.md#when-the-quorum-cluster-or-kafka-is-lost
+          console: "/deployments/{{ $labels.tenant }}"

@@ -36,7 +36,7 @@ class ConsoleE2E {
     @Test
     void the_whole_life_cycle_works_without_a_terminal() throws Exception {
         walk(
-                "linstor",
+                "--layout=auto",
                 "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
         for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
             SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
@@ -46,7 +46,7 @@ class ConsoleE2E {
     @Test
     @Tag("full")
     void a_vm_on_ordinary_disks_is_replicated_and_protected() throws Exception {
-        walk("drbd-operator", "replicate");
+        walk("--storage=drbd-operator", "replicate");
     }
 
     private void walk(String storage, String steps) throws Exception {
@@ -56,7 +56,7 @@ class ConsoleE2E {
         Process quickstart =
                 new ProcessBuilder(
                                 HOME.resolve("quickstart").toString(),
-                                "--storage=" + storage,
+                                storage,
                                 "--drbd-timeout-seconds=2",
                                 "--state=" + state)
                         .redirectErrorStream(true)

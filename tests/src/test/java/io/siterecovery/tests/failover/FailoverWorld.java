@@ -149,6 +149,12 @@ final class FailoverWorld implements AutoCloseable {
                                 assertThat(world.apiServer(cluster).writeRequests().entries())
                                         .as(cluster)
                                         .filteredOn(write -> write.nanoTime() > since)
+                                        // The control plane renews this status to show that it is
+                                        // running.
+                                        .filteredOn(
+                                                write ->
+                                                        !write.toString()
+                                                                .contains("protectionzones"))
                                         .isEmpty();
                             }
                         });

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A world with one group for each disk layout, and an operator who knows no command but {@code
@@ -100,6 +101,27 @@ final class SiteDrill implements AutoCloseable {
         }
         assertThat(transcript).doesNotContain("drbdadm", "drbdsetup");
         return commands;
+    }
+
+    /** The sandbox's own truth: how many guests have their disk open and can write to it. */
+    long writingVms() {
+        List<String> nodes =
+                Stream.of(1, 2)
+                        .flatMap(
+                                site ->
+                                        Stream.of(1, 2, 3)
+                                                .map(
+                                                        node ->
+                                                                "cluster%d-node%d"
+                                                                        .formatted(site, node)))
+                        .toList();
+        return nodes.stream()
+                .mapToLong(
+                        node ->
+                                drbd.openOn(node).stream()
+                                        .filter(resource -> drbd.canWrite(node, resource))
+                                        .count())
+                .sum();
     }
 
     private List<String> nextSteps() {

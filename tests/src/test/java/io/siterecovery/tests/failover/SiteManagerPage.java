@@ -308,20 +308,23 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
         run("browser/alone.mjs", Map.of("SITE_MANAGER", program.toString()), scenarios);
     }
 
-    static void run(String script, Map<String, String> settings, String... scenarios)
-            throws Exception {
+    static ProcessBuilder browser(
+            String script, Map<String, String> settings, String... scenarios) {
         List<String> command = new ArrayList<>(List.of("node", script));
         command.addAll(List.of(scenarios));
-        Path said = Files.createTempFile(Path.of("target"), "browser-", ".log");
         ProcessBuilder browser =
-                new ProcessBuilder(command)
-                        .directory(BUILT.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(said.toFile());
+                new ProcessBuilder(command).directory(BUILT.toFile()).redirectErrorStream(true);
         browser.environment().putAll(settings);
         browser.environment().put("CHROMIUM", chromium());
         browser.environment().put("SHOTS", SHOTS.toString());
-        Process process = browser.start();
+        return browser;
+    }
+
+    static void run(String script, Map<String, String> settings, String... scenarios)
+            throws Exception {
+        Path said = Files.createTempFile(Path.of("target"), "browser-", ".log");
+        Process process =
+                browser(script, settings, scenarios).redirectOutput(said.toFile()).start();
         if (!process.waitFor(MAX.toSeconds(), TimeUnit.SECONDS)) {
             process.destroy();
         }
