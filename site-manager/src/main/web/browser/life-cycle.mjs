@@ -56,7 +56,7 @@ async function allGroupsReady(page, site, groups) {
   await page
     .getByRole('row')
     .filter({ hasText: site })
-    .filter({ has: button(page, 'Ready') })
+    .filter({ has: button(page, /^Ready/) })
     .nth(groups - 1)
     .waitFor();
 }
@@ -525,7 +525,7 @@ const steps = {
     await click(page, 'Review');
     await click(page, 'Create');
     await heading(page, 'replicated');
-    await button(page, 'Ready').waitFor();
+    await button(page, /^Ready/).waitFor();
   },
 };
 

@@ -1,6 +1,6 @@
 import { byName, parseTime, words } from '../lib/format';
 import { type Failover, isOpen } from './failover';
-import { type Finding, findingVerdict } from './finding';
+import { type Finding, findingVerdict, subjectId } from './finding';
 import type { Risk } from './loss';
 import { type Availability, type GroupSummary, QUORUM, type Resource } from './resources';
 import { isDown, type Site, siteNamed } from './site';
@@ -81,7 +81,11 @@ function readinessOf(
       label: 'Pending',
       detail: detail ?? 'Waiting for the control plane to reconcile this group.',
     };
-  return { tone: ready && !worst ? 'success' : 'warning', label: ready ? 'Ready' : 'Not ready', detail };
+  return {
+    tone: ready && !worst ? 'success' : 'warning',
+    label: !ready ? 'Not ready' : worst ? 'Ready with warnings' : 'Ready',
+    detail,
+  };
 }
 
 export const availabilityOf = ({ running, unavailable }: Group, vm: string): Availability =>
@@ -130,7 +134,15 @@ export function byCurrency(unreachable: Set<string>) {
 }
 
 /** The groups, the most urgent first. `failovers` are sorted newest first. */
-export function groupsOf(copies: Copy[], sites: Site[], unreachable: Set<string>, failovers: Failover[]): Group[] {
+export function groupsOf(
+  copies: Copy[],
+  sites: Site[],
+  unreachable: Set<string>,
+  failovers: Failover[],
+  reported: Finding[],
+): Group[] {
+  // Only the deployment has these, because they depend on the time.
+  const missed = reported.filter(({ reason }) => reason === 'RecoveryPointMissed');
   const compare = byCurrency(unreachable);
   const current = new Map<string, Copy>();
   for (const copy of copies) {
@@ -159,7 +171,7 @@ export function groupsOf(copies: Copy[], sites: Site[], unreachable: Set<string>
       activeSite: object.activeCluster,
       running: isKnown ? object.running : undefined,
       unavailable,
-      findings: object.findings ?? [],
+      findings: [...missed.filter(({ about }) => about && subjectId(about) === id), ...(object.findings ?? [])],
       isReady: !!object.ready,
       notRecovered: object.notRecovered ?? [],
       priority: object.priority ?? 3,

@@ -60,7 +60,7 @@ export function stateOf(resources: Resources): State {
   const copies = resources.all('ProtectionGroup');
   const operations = failoversOf(resources.all('Failover')).map((failover) => withNamespace(failover, copies));
   const failovers = operations.filter((failover) => !failover.dryRun);
-  const groups = groupsOf(copies, sites, unreachable, failovers);
+  const groups = groupsOf(copies, sites, unreachable, failovers, zone?.status?.findings ?? []);
   const runs = resources.all('RecoveryRun').map(runOf).sort(newestFirst);
   const [machines, requests] = [resources.all('VirtualMachine'), resources.all('ProtectionRequest')];
   let vms: Vm[] | undefined;

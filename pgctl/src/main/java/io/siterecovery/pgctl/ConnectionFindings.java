@@ -53,10 +53,11 @@ record ConnectionFindings(Overview overview) {
     }
 
     private static Optional<Finding> silence(Zone zone) {
-        if (zone.reportedAt().isPresent() && !zone.isSilent()) {
+        if (zone.reportedAt().isPresent() && zone.staleSince().isEmpty()) {
             return Optional.empty();
         }
         return zone.failing(ZoneConditions.KAFKA)
+                .filter(kafka -> !kafka.reason().equals(ZoneConditions.RECONNECTING))
                 .map(ZoneConditions::kafkaFinding)
                 .or(
                         () ->

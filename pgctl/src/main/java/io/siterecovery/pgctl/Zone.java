@@ -32,7 +32,7 @@ record Zone(JsonNode resource, Instant readAt) {
                 .map(Timestamps::read);
     }
 
-    boolean isSilent() {
+    private boolean isSilent() {
         return reportedAt()
                 .filter(at -> at.plus(ProtectionZoneStatus.STALE_AFTER).isBefore(readAt))
                 .isPresent();

@@ -37,7 +37,11 @@ export function FindingList({ findings }: { findings: Finding[] }) {
                   {action && (
                     <ActionButton
                       size="sm"
-                      variant={finding.action && severity === 'Critical' ? 'secondary' : 'link'}
+                      variant={
+                        finding.action && finding.action.type !== 'Explain' && severity === 'Critical'
+                          ? 'secondary'
+                          : 'link'
+                      }
                       action={action}
                     />
                   )}

@@ -105,9 +105,9 @@ export function PlanPage() {
         </>
       }
     >
-      {tone === 'warning' && (
-        <Notice tone={tone} title="This plan is not ready">
-          <Message text={detail ?? ''} isExpanded />
+      {detail && (tone === 'warning' || tone === 'danger') && (
+        <Notice tone={tone} title={plan.invalid ? 'This plan is invalid' : 'A group of this plan needs attention'}>
+          <Message text={plan.invalid ?? detail} />
         </Notice>
       )}
       <RouteTabs

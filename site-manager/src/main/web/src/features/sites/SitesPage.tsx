@@ -1,4 +1,4 @@
-import { Button, Content, Label, LabelGroup } from '@patternfly/react-core';
+import { Button, Content, ExpandableSection, Label, LabelGroup } from '@patternfly/react-core';
 import { useNavigate } from 'react-router';
 import { useDetails } from '../../api/queries';
 import { ActionButton, ActionsMenu } from '../../components/Actions';
@@ -126,13 +126,15 @@ function SitePanel({ site }: { site: Site }) {
             </>
           ),
           'Health checks': site.healthChecks.length ? (
-            <ul className="sr-bullets">
-              {site.healthChecks.map((check) => (
-                <li key={check}>
-                  <Message text={check} />
-                </li>
-              ))}
-            </ul>
+            <ExpandableSection toggleText={`Technical details of ${site.name}`}>
+              <ul className="sr-bullets">
+                {site.healthChecks.map((check) => (
+                  <li key={check}>
+                    <Message text={check} />
+                  </li>
+                ))}
+              </ul>
+            </ExpandableSection>
           ) : (
             <Subtle>No results yet</Subtle>
           ),
@@ -245,7 +247,9 @@ export function SitesPage() {
             'Storage commands': zone.spec.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
           }}
         />
-        <Conditions conditions={zone.status?.conditions} />
+        <ExpandableSection toggleText="Technical details of the deployment">
+          <Conditions conditions={zone.status?.conditions} />
+        </ExpandableSection>
       </Panel>
       <PreflightPanel deployment={name} />
     </View>

@@ -422,9 +422,21 @@ public final class DeploymentReconciler {
                                         + Preflight.summary(found));
                     }
                 });
+        // The control plane renews the status more often than a slow preflight finishes.
+        JsonNode latest =
+                deployments
+                        .zone(deployment)
+                        .filter(
+                                now ->
+                                        Stream.of("/metadata/uid", "/metadata/generation")
+                                                .allMatch(
+                                                        field ->
+                                                                now.at(field)
+                                                                        .equals(zone.at(field))))
+                        .orElse(zone);
         zones.report(
-                zone,
-                ZoneProgress.phase(ZoneWrites.status(zone), passed),
+                latest,
+                ZoneProgress.phase(ZoneWrites.status(latest), passed),
                 List.of(
                         new Observed(
                                 ZoneProgress.PROVISIONED,

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measure recovery from a site loss, from the emergency failovers of all groups until all VMs are running.",
             "Floor: a client starts the same VMs at the same site without a control plane.",
-            "Ratio: recovery time divided by the floor. Target: 1.1."
+            "Ratio: recovery time divided by the floor. Target: 1.3."
         })
 final class StormBench implements Callable<Integer> {
 

@@ -153,8 +153,9 @@ final class FailoverWorld implements AutoCloseable {
                                         // running.
                                         .filteredOn(
                                                 write ->
-                                                        !write.toString()
-                                                                .contains("protectionzones"))
+                                                        !write.what()
+                                                                .startsWith(
+                                                                        "patch protectionzones/status "))
                                         .isEmpty();
                             }
                         });

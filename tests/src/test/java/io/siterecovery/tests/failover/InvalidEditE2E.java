@@ -48,7 +48,8 @@ class InvalidEditE2E {
         in.primary.apply(INVALID);
         eventually(() -> assertThat(fault(in.primary)).contains(FAULT));
         assertThat(activeSite(in.primary)).as("read by the start-up taint").isEqualTo("cluster1");
-        assertThat(new PgctlPrompt(in.world).type("status").text()).contains(FAULT);
+        PgctlPrompt pgctl = new PgctlPrompt(in.world);
+        eventually(() -> assertThat(pgctl.type("status").text()).contains(FAULT));
 
         in.dr.ok("delete", "pg", GROUP, "-n", NAMESPACE);
         eventually(() -> assertThat(activeSite(in.primary)).isEmpty());

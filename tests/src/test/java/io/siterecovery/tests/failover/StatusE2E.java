@@ -14,10 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Takes one deployment through a table of situations. In each, pgctl, the console and the metrics
  * must agree with each other and with the sandbox.
  */
-@Tag("lengthy")
+@Tag("full")
 class StatusE2E {
 
     /** Some faults show only over time, such as a reconnect that passes for fresh data. */
@@ -47,6 +49,8 @@ class StatusE2E {
     private static final String DIVERGES = "no-quorum";
 
     @TempDir Path folder;
+
+    private final List<String> failures = new ArrayList<>();
 
     private SiteDrill drill;
     private EmbeddedWorld world;
@@ -69,8 +73,14 @@ class StatusE2E {
         drill = new SiteDrill(List.of(FREEZES, DIVERGES));
         world = drill.in.world;
         pgctl = new PgctlPrompt(world);
+        EmbeddedWorld.Page page = world.startWebPage();
+        String url = page.url();
         drill.protect();
-        String url = world.startWebPage().url();
+        await().atMost(Duration.ofMinutes(2))
+                .until(
+                        () ->
+                                Files.readString(page.process().log())
+                                        .contains("site manager started"));
         browser =
                 SiteManagerPage.browser(
                                 "browser/status.mjs",
@@ -118,6 +128,7 @@ class StatusE2E {
         siteLoss();
         returnOfTheSite();
         blindControlPlane();
+        assertThat(failures).isEmpty();
         browser.outputWriter().close();
         assertThat(browser.waitFor()).as(browser.inputReader().readAllAsString()).isZero();
     }
@@ -299,9 +310,13 @@ class StatusE2E {
             await(situation)
                     .atMost(SAMPLED.plusMinutes(2))
                     .during(SAMPLED)
-                    .pollInterval(Duration.ofSeconds(3))
+                    .pollInterval(Duration.ofSeconds(4))
                     .pollInSameThread()
                     .untilAsserted(views);
+        } catch (ConditionTimeoutException e) {
+            // The later situations are still worth checking.
+            failures.add(e.getMessage());
+            System.out.println(e.getMessage());
         } finally {
             System.out.printf("# %s%n%s%n", situation, pgctl.type("status").text());
         }

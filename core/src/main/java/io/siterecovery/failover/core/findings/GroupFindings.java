@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -289,11 +290,20 @@ public final class GroupFindings {
 
     private void notRecoverable() {
         if (ConditionType.READY_FOR_EMERGENCY.reasonIn(conditions).equals("NotRecoverable")) {
-            found.add(
+            Finding finding =
                     raise(
                             FindingType.NOT_RECOVERABLE,
                             "not all of its VMs can be recovered at the other site",
-                            ConditionType.READY_FOR_EMERGENCY));
+                            ConditionType.READY_FOR_EMERGENCY);
+            found.add(
+                    finding.withDetails(
+                            Stream.concat(
+                                            finding.details().stream(),
+                                            group.vms()
+                                                    .flatMap(ReportedGroup::unusableDisks)
+                                                    .filter(_ -> !context.unreachable().isEmpty())
+                                                    .limit(UserText.MAX_NAMED))
+                                    .toList()));
         }
     }
 

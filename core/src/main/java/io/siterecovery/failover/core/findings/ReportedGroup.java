@@ -35,8 +35,16 @@ public record ReportedGroup(
     boolean canStart(MemberStatus vm) {
         return vm.volumes() == null
                 ? ConditionType.VALIDATION_FAILED.problemIn(status.conditions()).isEmpty()
-                : vm.volumes().stream()
-                        .allMatch(disk -> USABLE_DISKS.contains(String.valueOf(disk.localDisk())));
+                : unusableDisks(vm).findAny().isEmpty();
+    }
+
+    static Stream<String> unusableDisks(MemberStatus vm) {
+        return items(vm.volumes())
+                .filter(disk -> !USABLE_DISKS.contains(String.valueOf(disk.localDisk())))
+                .map(
+                        disk ->
+                                "%s: disk %s is %s"
+                                        .formatted(vm.name(), disk.pvc(), disk.localDisk()));
     }
 
     /** The VMs that are down until they are recovered from a lost site. */

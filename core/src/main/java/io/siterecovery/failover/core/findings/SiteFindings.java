@@ -99,6 +99,15 @@ record SiteFindings(DeploymentState state) {
                                     name + " has stopped answering. Checking whether it is down")
                             .withDetails(checks));
         }
+        if (health == SiteHealth.LINK_DOWN) {
+            // It is about neither site, so the reports of both make one finding.
+            return Optional.of(
+                    FindingType.LINK_DOWN
+                            .raise(null, "The replication link is down")
+                            .withSince(site.since())
+                            .withSubjects(state.sites().stream().map(Subject::site).toList())
+                            .withAction(Action.of(Action.EXPLAIN)));
+        }
         String sentence = health.describe(name);
         Finding finding =
                 health == SiteHealth.SITE_DOWN

@@ -101,7 +101,7 @@ final class FailoverConditions {
             all.remove(WAS_HELD);
         }
         if (next instanceof Proving s && s.held()) {
-            set(HELD, "True", "Verified", "waiting until spec.hold is cleared");
+            set(HELD, "True", "Verified", "waiting to be released");
         } else {
             all.remove(HELD);
         }

@@ -185,7 +185,7 @@ final class EmergencyAftermath {
                     "Diverged",
                     "data has diverged from the active site: "
                             + String.join(", ", divergences)
-                            + ". To repair it, see the Reprotecting condition");
+                            + "\nTo repair it, see the Reprotecting condition");
         }
 
         Optional<Condition> doubleRuns = new DoubleRuns(observed).report();
