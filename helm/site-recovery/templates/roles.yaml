@@ -10,6 +10,8 @@
 {{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
 ---
 {{ .Files.Get "files/roles/policy-orders.yaml" }}
+---
+{{ .Files.Get "files/roles/policy-zones.yaml" }}
 {{- end }}
 {{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" }}
 ---

@@ -163,6 +163,12 @@ public final class ApiGroups {
     public static final String RUN_UID = PREFIX + "run-uid";
 
     /**
+     * On an object that a RecoveryRun created: uid of the RecoveryDecision that last confirmed the
+     * run.
+     */
+    public static final String CONFIRMATION_UID = PREFIX + "confirmation-uid";
+
+    /**
      * Set by users on a CronJob or Secret: the {@code <deployment>/<plan>} that may use it as a
      * hook, separated by commas.
      */

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * The admission policy that authenticates who created a request, such as a Failover. The {@link
- * ApiGroups#ORDERED_BY} annotation is optional, must name the user who creates the object, and is
- * immutable.
+ * ApiGroups#ORDERED_BY} annotation is optional, must name the user who creates the object, and can
+ * only be removed. While it is there, nothing can change that decides whose name is recorded.
  */
 public final class OrdererPolicy {
 
@@ -18,6 +18,19 @@ public final class OrdererPolicy {
 
     private static final List<ResourceKind> FAILOVERS =
             List.of(ResourceKind.FAILOVER, ResourceKind.ALIAS_FAILOVER);
+
+    /** The annotations that lead from an object of the control plane to a user's request. */
+    private static final List<String> LINKS =
+            List.of(
+                    ApiGroups.ORIGIN,
+                    ApiGroups.ORIGIN_UID,
+                    ApiGroups.ALIAS_OF,
+                    ApiGroups.RUN_UID,
+                    ApiGroups.CONFIRMATION_UID,
+                    ApiGroups.ORDERED_AT);
+
+    private static final String KEPT =
+            "k in object.metadata.annotations && object.metadata.annotations[k] == oldObject.metadata.annotations[k]";
 
     /** Name of a deployment's policy on a workload cluster. */
     public static String name(String deployment) {
@@ -51,7 +64,9 @@ public final class OrdererPolicy {
         // them.
         FencePolicy.variable(
                 variables, "restored", "oldObject == null && " + has("object", ApiGroups.TAKEN_ON));
-        spec.putArray("validations")
+        FencePolicy.variable(variables, "attributed", "oldObject != null && variables.named != ''");
+        ArrayNode validations = spec.putArray("validations");
+        validations
                 .addObject()
                 .put(
                         "expression",
@@ -64,7 +79,41 @@ public final class OrdererPolicy {
                                 + ApiGroups.ORDERED_BY
                                 + " names ' + variables.named + ', but you are '"
                                 + " + request.userInfo.username + '; omit it or leave it unchanged'");
+        restrictUpdates(validations);
         return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
+    }
+
+    private static void restrictUpdates(ArrayNode validations) {
+        // Without its mark, the unverified name of a restored object would count.
+        require(
+                validations,
+                "!variables.attributed || ['%s'].all(k, !(k in oldObject.metadata.annotations) || oldObject.metadata.annotations[k] == oldObject.metadata.uid || %s)"
+                        .formatted(ApiGroups.TAKEN_ON, KEPT),
+                "annotation "
+                        + ApiGroups.TAKEN_ON
+                        + " of a restored object is immutable; create a new object");
+        require(
+                validations,
+                "!variables.attributed || ['%s'].all(k, k in oldObject.metadata.annotations ? %s : !(k in object.metadata.annotations))"
+                        .formatted(String.join("', '", LINKS), KEPT),
+                "the annotations that link this object to its request are immutable; leave them unchanged");
+        // A CRD's rule on a field does not apply while the field is added or removed.
+        require(
+                validations,
+                "!variables.attributed || has(object.spec.reprotect) == has(oldObject.spec.reprotect) && has(object.spec.shared) == has(oldObject.spec.shared)",
+                "reprotect and shared cannot be added or removed; create a new object");
+        require(
+                validations,
+                "oldObject == null || !has(oldObject.status) || !has(oldObject.status.state) || (has(object.spec.unattended) && object.spec.unattended) == (has(oldObject.spec.unattended) && oldObject.spec.unattended)",
+                "the run has finished, and unattended is part of its report; leave it unchanged");
+    }
+
+    private static void require(ArrayNode validations, String expression, String message) {
+        validations
+                .addObject()
+                .put("expression", expression)
+                .put("reason", "Forbidden")
+                .put("message", message);
     }
 
     /**

@@ -21,7 +21,10 @@ final class RequesterPolicies {
     static void apply(SiteApi api, Path home, ProgressPrinter progress) {
         List<String> files =
                 api.role() == Role.QUORUM
-                        ? List.of("policy-orders.yaml", "policy-orders-of-all.yaml")
+                        ? List.of(
+                                "policy-orders.yaml",
+                                "policy-zones.yaml",
+                                "policy-orders-of-all.yaml")
                         : List.of("policy-orders-of-all.yaml");
         for (String file : files) {
             try {
