@@ -3,6 +3,7 @@ package io.siterecovery.failover;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneSpec.Site;
 import io.siterecovery.platform.Tenant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The deployment {@code prod} with default settings. */
@@ -13,6 +14,12 @@ public final class SampleTenant {
     public static Tenant withHistoryLimit(@Nullable Integer limit) {
         Tenant tenant = between("east", "west");
         return new Tenant(tenant.name(), tenant.namespace(), tenant.zone().withHistoryLimit(limit));
+    }
+
+    public static Tenant withNamespaces(String... namespaces) {
+        Tenant tenant = between("east", "west");
+        return new Tenant(
+                tenant.name(), tenant.namespace(), tenant.zone().with(List.of(namespaces)));
     }
 
     public static Tenant between(String primary, String dr) {

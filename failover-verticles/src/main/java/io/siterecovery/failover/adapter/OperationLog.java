@@ -7,6 +7,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.operation.OperationStep;
 import io.siterecovery.failover.adapter.Events.InvolvedObject;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.DeferredWork;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
@@ -102,13 +103,12 @@ public final class OperationLog {
                 message,
                 warning,
                 at);
-        String origin = failover.meta().annotations().get(ApiGroups.ORIGIN);
+        ObjectRef origin = RequestOrigin.of(ports.tenant(), failover).orElse(null);
         String originUid = failover.meta().annotations().get(ApiGroups.ORIGIN_UID);
         if (origin != null && originUid != null) {
-            String[] parts = origin.split("/", 3);
             events.write(
-                    ports.cluster(parts[0]),
-                    new InvolvedObject(ResourceKind.FAILOVER, parts[1], parts[2], originUid),
+                    ports.cluster(origin.cluster()),
+                    new InvolvedObject(origin.kind(), origin.namespace(), origin.name(), originUid),
                     step,
                     message,
                     warning,

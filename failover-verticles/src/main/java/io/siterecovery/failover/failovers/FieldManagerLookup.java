@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.RequestOrigin;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -31,17 +33,15 @@ public final class FieldManagerLookup {
      * @param name of the Failover in {@code dr-<d>}
      */
     public Future<Optional<String>> of(String name, CustomResourceFact failover) {
-        String[] origin =
-                failover.meta().annotations().getOrDefault(ApiGroups.ORIGIN, "").split("/", 3);
-        return Urgency.TELLS.during(
-                () ->
-                        origin.length == 3
-                                ? of(ResourceKind.FAILOVER, origin[0], origin[1], origin[2])
-                                : of(
-                                        ResourceKind.FAILOVER,
+        ObjectRef at =
+                RequestOrigin.of(ports.tenant(), failover)
+                        .orElse(
+                                new ObjectRef(
                                         FactKey.QUORUM,
+                                        ResourceKind.FAILOVER,
                                         ports.tenant().namespace(),
                                         name));
+        return Urgency.TELLS.during(() -> of(at.kind(), at.cluster(), at.namespace(), at.name()));
     }
 
     private Future<Optional<String>> of(
