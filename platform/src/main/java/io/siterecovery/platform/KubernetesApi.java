@@ -99,6 +99,18 @@ public interface KubernetesApi {
     Future<Void> deleteUnchanged(
             ResourceKind kind, String namespace, String name, String resourceVersion);
 
+    /**
+     * Asks whether our user has a permission for an object, which need not exist.
+     *
+     * @param verb as in an RBAC rule
+     */
+    default Future<Boolean> isAllowed(
+            String verb, ResourceKind kind, String namespace, String name) {
+        return Future.failedFuture(
+                new KubernetesFailure(
+                        KubernetesFailure.Reason.OTHER, 0, "cannot review access to " + name));
+    }
+
     /** Reads a path that is not an object, for example a subresource of KubeVirt's. */
     default Future<JsonNode> read(String path) {
         return Future.failedFuture(

@@ -97,6 +97,22 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
      */
     public abstract Future<JsonNode> review(String path, ObjectNode question);
 
+    @Override
+    public Future<Boolean> isAllowed(
+            String verb, ResourceKind kind, String namespace, String name) {
+        ObjectNode question = KubernetesJson.mapper().createObjectNode();
+        question.put("apiVersion", "authorization.k8s.io/v1")
+                .put("kind", "SelfSubjectAccessReview");
+        question.withObject("/spec/resourceAttributes")
+                .put("verb", verb)
+                .put("group", kind.group())
+                .put("resource", kind.plural())
+                .put("namespace", namespace)
+                .put("name", name);
+        return review("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", question)
+                .map(answer -> answer.at("/status/allowed").asBoolean());
+    }
+
     /**
      * Identifies the API server by its address and certificate authority. The value is equal for
      * clients of different tenants.

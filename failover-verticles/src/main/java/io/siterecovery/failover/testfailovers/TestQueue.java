@@ -106,19 +106,26 @@ final class TestQueue {
             return new Turn.Never(
                     exists(site, namespace)
                             ? taken(site, namespace)
-                            : ("the control plane is not permitted to create and delete namespace %s on %s."
-                                            + " Omit testNamespace, or add this name next to dr-test-isolated in"
-                                            + " rbac-workload.yaml")
-                                    .formatted(namespace, site.name()));
+                            : notPermitted(site, namespace));
         }
         if (owner.isEmpty() || owner.get().equals(test)) {
-            return new Turn.Now();
+            // RBAC cannot restrict create to names, so only this permission shows that the name is
+            // granted.
+            return await(site.isAllowed("delete", ResourceKind.NAMESPACE, namespace, namespace))
+                    ? new Turn.Now()
+                    : new Turn.Never(notPermitted(site, namespace));
         }
         return owner.get().isEmpty()
                 ? new Turn.Never(taken(site, namespace))
                 : new Turn.Later(
                         "waiting for namespace %s, which is in use by another test"
                                 .formatted(namespace));
+    }
+
+    private static String notPermitted(KubernetesApi site, String namespace) {
+        return ("the control plane is not permitted to create and delete namespace %s on %s."
+                        + " Omit testNamespace, or add this name next to dr-test-isolated in rbac-workload.yaml")
+                .formatted(namespace, site.name());
     }
 
     private static String taken(KubernetesApi site, String namespace) {

@@ -31,6 +31,7 @@ public final class InMemoryCluster implements KubernetesApi {
 
     private final String name;
     private final Map<String, GenericKubernetesResource> objects = new TreeMap<>();
+    private final Set<String> denied = new HashSet<>();
     private final Set<ResourceKind> unreadable = new HashSet<>();
     private final Set<ResourceKind> unserved = new HashSet<>();
     private final List<String> orders = new ArrayList<>();
@@ -184,6 +185,17 @@ public final class InMemoryCluster implements KubernetesApi {
     public Watch follow(
             ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
         return () -> {};
+    }
+
+    /** Makes access reviews deny a verb. */
+    public void deny(String verb) {
+        denied.add(verb);
+    }
+
+    @Override
+    public Future<Boolean> isAllowed(
+            String verb, ResourceKind kind, String namespace, String named) {
+        return Future.succeededFuture(!denied.contains(verb));
     }
 
     @Override

@@ -32,6 +32,17 @@ class TestQueueTest {
     }
 
     @Test
+    void a_namespace_that_could_be_created_but_not_deleted_is_refused() {
+        site.deny("delete");
+        assertThat(turn())
+                .isInstanceOfSatisfying(
+                        Turn.Never.class,
+                        never ->
+                                assertThat(never.why())
+                                        .contains("not permitted", "rbac-workload.yaml"));
+    }
+
+    @Test
     void a_namespace_of_others_is_never_taken() {
         make(ResourceKind.NAMESPACE, "", "payroll", Map.of());
         assertThat(turn()).isEqualTo(exists());
@@ -77,7 +88,7 @@ class TestQueueTest {
                         f -> assertThat(f.reason()).isEqualTo(Reason.ALREADY_EXISTS));
     }
 
-    /** The control plane may read only those namespaces that it may delete. */
+    /** Roles of earlier releases may read only those namespaces that they may delete. */
     @Test
     void an_unreadable_namespace_is_detected_by_its_service_account() {
         site.hide(ResourceKind.NAMESPACE);

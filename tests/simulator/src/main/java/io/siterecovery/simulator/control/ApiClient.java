@@ -74,6 +74,13 @@ final class ApiClient implements KubernetesApi {
         return cluster;
     }
 
+    /** The simulated clusters have no RBAC. */
+    @Override
+    public Future<Boolean> isAllowed(
+            String verb, ResourceKind kind, String namespace, String name) {
+        return Future.succeededFuture(true);
+    }
+
     @Override
     public Future<ClusterIdentity> identify() {
         ClusterIdentity known = identity;

@@ -67,6 +67,12 @@ class AlteredApi implements KubernetesApi {
     }
 
     @Override
+    public Future<Boolean> isAllowed(
+            String verb, ResourceKind kind, String namespace, String name) {
+        return sound.isAllowed(verb, kind, namespace, name);
+    }
+
+    @Override
     public Future<ClusterIdentity> identify() {
         return sound.identify();
     }
