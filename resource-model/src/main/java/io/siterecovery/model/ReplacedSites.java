@@ -1,6 +1,7 @@
 package io.siterecovery.model;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,12 +9,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clusters that a deployment has retired, and those that have its roles since. It is stored on
- * the deployment's Namespace, which tenants cannot write, and overrides a ProtectionZone that names
- * a retired cluster or none. A retired cluster has outdated VMs and disks, so it must never rejoin.
+ * The clusters that have a deployment's roles, and those that it has retired. It is stored on the
+ * deployment's Namespace, which tenants cannot write, and overrides the ProtectionZone, which they
+ * can. A retired cluster has outdated VMs and disks, so it must never rejoin.
  *
- * @param primary clusterId of the primary site after the last replacement
- * @param dr clusterId of the DR site after the last replacement
+ * @param primary clusterId of the primary site; empty until it has been identified
+ * @param dr clusterId of the DR site; empty until it has been identified
  */
 public record ReplacedSites(String primary, String dr, List<Retired> retired) {
 
@@ -70,9 +71,25 @@ public record ReplacedSites(String primary, String dr, List<Retired> retired) {
         return retired.stream().anyMatch(old -> old.role().equals(role));
     }
 
-    /** The cluster that had a role after the last replacement; empty if there was none. */
+    /** The cluster that has a role; empty if none is recorded. */
     public String clusterId(String role) {
         return role.equals(PRIMARY) ? primary : dr;
+    }
+
+    /**
+     * Gives a vacant role to a cluster that has never had one. Only a replacement changes a role.
+     */
+    public ReplacedSites identified(String role, String clusterId) {
+        if (!clusterId(role).isEmpty()
+                || clusterId.length() < SITE_ID_LENGTH
+                || isRetired(clusterId)
+                || isSameCluster(clusterId, primary)
+                || isSameCluster(clusterId, dr)) {
+            return this;
+        }
+        return role.equals(PRIMARY)
+                ? new ReplacedSites(clusterId, dr, retired)
+                : new ReplacedSites(primary, clusterId, retired);
     }
 
     /** The record after one more replacement. */
@@ -87,23 +104,27 @@ public record ReplacedSites(String primary, String dr, List<Retired> retired) {
     /** The clusterId that overrides the one in the ProtectionZone; empty if that one applies. */
     public Optional<String> override(String role, String inZone) {
         return Optional.of(clusterId(role))
-                .filter(
-                        id ->
-                                !id.isEmpty()
-                                        && (inZone.length() < SITE_ID_LENGTH || isRetired(inZone)));
+                .filter(id -> !id.isEmpty() && !isSameCluster(id, inZone));
     }
 
     /** The zone with the clusters that have its roles. */
     public ProtectionZoneSpec applyTo(ProtectionZoneSpec zone) {
-        if (retired.isEmpty()) {
-            return zone;
-        }
-        ObjectNode spec = ResourceJson.write(zone);
+        ObjectNode whole = ResourceJson.mapper().createObjectNode();
+        whole.set("spec", ResourceJson.write(zone));
+        return ResourceJson.spec(pin(whole), ProtectionZoneSpec.class);
+    }
+
+    /** Like {@link #applyTo}, for a complete ProtectionZone. The argument is not changed. */
+    public JsonNode pin(JsonNode zone) {
+        JsonNode pinned = zone;
         for (String role : List.of(PRIMARY, DR)) {
-            ObjectNode site = spec.withObject("/" + role);
-            override(role, site.path("clusterId").asText(""))
-                    .ifPresent(id -> site.put("clusterId", id));
+            Optional<String> id =
+                    override(role, zone.at("/spec/" + role + "/clusterId").asText(""));
+            if (id.isPresent()) {
+                pinned = pinned.deepCopy();
+                pinned.withObject("/spec/" + role).put("clusterId", id.get());
+            }
         }
-        return ResourceJson.read("spec", spec, ProtectionZoneSpec.class);
+        return pinned;
     }
 }

@@ -1,9 +1,11 @@
 package io.siterecovery.platform.tenants;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionZoneSpec;
+import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Follower;
 import io.siterecovery.platform.Granted;
@@ -248,13 +250,15 @@ public final class Tenants {
                     zonesHere.size() + " ProtectionZones exist, but none is named " + deployment);
         }
         ProtectionZoneSpec requested = KubernetesJson.part(zone, "spec", ProtectionZoneSpec.class);
-        Granted granted = Granted.read(domains.exclusive(namespace, own.granted()));
+        Map<String, String> policy = new HashMap<>(domains.exclusive(namespace, own.granted()));
+        if (ReplacedSites.read(policy.get(ApiGroups.REPLACED_SITES)).retired().isEmpty()) {
+            // The zone says the same, so recording its clusters must not restart the deployment.
+            policy.remove(ApiGroups.REPLACED_SITES);
+        }
+        Granted granted = Granted.read(policy);
         Tenant tenant =
                 new Tenant(
-                        deployment,
-                        namespace,
-                        granted.replaced().applyTo(allocator.allocate(namespace, requested)),
-                        granted);
+                        deployment, namespace, allocator.allocate(namespace, requested), granted);
         tenant.fault()
                 .ifPresent(
                         fault -> {
@@ -265,13 +269,26 @@ public final class Tenants {
 
     /**
      * The ProtectionZone of a namespace. If there are several, it is the one with the deployment's
-     * name.
+     * name. It names the recorded clusters, so that an edited clusterId cannot hide that a
+     * namespace belongs to another deployment.
      */
     private @Nullable GenericKubernetesResource zoneOf(String namespace) {
         Map<String, GenericKubernetesResource> zonesHere = zones.getOrDefault(namespace, Map.of());
-        return zonesHere.size() == 1
-                ? zonesHere.values().iterator().next()
-                : zonesHere.get(namespace.replaceFirst("^" + NAMESPACE_PREFIX, ""));
+        GenericKubernetesResource zone =
+                zonesHere.size() == 1
+                        ? zonesHere.values().iterator().next()
+                        : zonesHere.get(namespace.replaceFirst("^" + NAMESPACE_PREFIX, ""));
+        NamespaceSettings own = settings.get(namespace);
+        if (zone == null || own == null) {
+            return zone;
+        }
+        try {
+            ReplacedSites recorded =
+                    ReplacedSites.read(own.granted().get(ApiGroups.REPLACED_SITES));
+            return KubernetesJson.object((ObjectNode) recorded.pin(KubernetesJson.tree(zone)));
+        } catch (IllegalArgumentException stopsTheDeployment) {
+            return zone;
+        }
     }
 
     private void zonesChanged(String namespace) {
@@ -319,7 +336,7 @@ public final class Tenants {
             NamespaceSettings before =
                     own == null ? settings.remove(name) : settings.put(name, own);
             if (!Objects.equals(before, own)) {
-                update(name);
+                zonesChanged(name);
             }
             if (affectsOthers) {
                 updateAll();

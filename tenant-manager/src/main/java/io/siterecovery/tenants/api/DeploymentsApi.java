@@ -180,6 +180,9 @@ final class DeploymentsApi {
         annotations.put(DeploymentReconciler.REMOVE_NAMESPACE, "true");
         if (force) {
             annotations.put(DeploymentReconciler.FORCE_REMOVAL, "true");
+        } else if (!zone.get().at("/metadata/deletionTimestamp").isTextual()) {
+            // A tenant administrator may have set it beforehand.
+            annotations.putNull(DeploymentReconciler.FORCE_REMOVAL);
         }
         String namespace = Manifests.namespaceOf(name);
         String zoneName = zone.get().at("/metadata/name").asText();

@@ -5,7 +5,9 @@ import static io.siterecovery.model.ReplacedSites.isSameCluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ReplacedSites;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,6 +59,27 @@ public record SiteReplacement(
     public static String clusterId(JsonNode zone, Role role, ReplacedSites replaced) {
         String inZone = zone.path("spec").path(role.value()).path("clusterId").asText("");
         return replaced.override(role.value(), inZone).orElse(inZone);
+    }
+
+    /**
+     * The clusters of a zone that are known to be its sites. A mistyped clusterId is not among
+     * them, so it can still be corrected.
+     *
+     * @param reached the clusters that its kubeconfigs point to
+     */
+    public static Map<Role, String> verified(JsonNode zone, Map<Role, String> reached) {
+        boolean passedPreflight = zone.at("/status/phase").asText().equals(ZoneProgress.ACTIVE);
+        Map<Role, String> verified = new EnumMap<>(Role.class);
+        for (Role role : Role.values()) {
+            String id = clusterId(zone, role, ReplacedSites.NONE);
+            String found = reached.getOrDefault(role, "");
+            if (id.isEmpty() || isSameCluster(id, found)) {
+                verified.put(role, found);
+            } else if (passedPreflight) {
+                verified.put(role, id);
+            }
+        }
+        return verified;
     }
 
     public Decision decide() {

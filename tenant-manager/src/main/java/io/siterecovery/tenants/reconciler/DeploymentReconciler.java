@@ -18,6 +18,7 @@ import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteReplacement;
 import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
@@ -237,6 +238,7 @@ public final class DeploymentReconciler {
         losses.forget(deployment);
         kubeconfigs.forget(deployment);
         credentials.forget(deployment);
+        checks.observedUids().remove(deployment);
         queue.add(AgentKafkaResources.QUEUE_KEY);
         return Optional.empty();
     }
@@ -282,10 +284,15 @@ public final class DeploymentReconciler {
         JsonNode namespace = deployments.namespace(deployment).orElseThrow();
         TenantPolicy terms = policyOf(namespace);
         zones.addFinalizer(zone);
-        if (zones.pinSites(zone, SiteReplacements.replacedIn(namespace))) {
-            // The change of the zone starts the next reconciliation.
+        SiteRecords records = new SiteRecords(quorum);
+        JsonNode stored = deployments.storedZone(deployment).orElse(zone);
+        if (!SiteRecords.in(namespace).pin(stored).equals(stored)) {
+            zones.pinSites(stored, SiteRecords.in(records.namespace(deployment)));
+            // The change of the zone or of the Namespace starts the next reconciliation.
             return Optional.empty();
         }
+        // Earlier releases recorded the clusters only in the zone.
+        records.identify(deployment, namespace, SiteReplacement.verified(zone, Map.of()));
         Set<String> used = new TreeSet<>(Deployments.sites(zone));
         if (sites.anyBeingRemoved(used)) {
             return Optional.of(RETRY_AFTER_REMOVAL);
@@ -406,7 +413,17 @@ public final class DeploymentReconciler {
     private boolean check(
             String deployment, JsonNode zone, TenantPolicy terms, Optional<String> refusal) {
         Map<Role, List<Finding>> findings = checks.preflight(deployment, zone, terms);
-        zones.recordSites(zone, checks.observedSites(deployment));
+        Map<Role, String> reached = checks.observedSites(deployment);
+        zones.recordSites(zone, reached);
+        deployments
+                .namespace(deployment)
+                .ifPresent(
+                        namespace ->
+                                new SiteRecords(quorum)
+                                        .identify(
+                                                deployment,
+                                                namespace,
+                                                SiteReplacement.verified(zone, reached)));
         boolean passed =
                 refusal.isEmpty() && findings.values().stream().allMatch(Preflight::passed);
         if (findings.values().stream().allMatch(Preflight::passed)) {

@@ -3,6 +3,7 @@ package io.siterecovery.tenants.reconciler;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Follower;
 import io.siterecovery.platform.KubernetesCluster;
@@ -24,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,8 +126,23 @@ public final class Deployments {
         return Optional.ofNullable(namespaces.get(deployment));
     }
 
+    /** The zone with the clusters that the platform has recorded, whatever a tenant has written. */
     public Optional<JsonNode> zone(String deployment) {
+        try {
+            ReplacedSites recorded =
+                    namespace(deployment).map(SiteRecords::in).orElse(ReplacedSites.NONE);
+            return storedZone(deployment).map(recorded::pin);
+        } catch (IllegalArgumentException reportedByTheReconciler) {
+            return storedZone(deployment);
+        }
+    }
+
+    Optional<JsonNode> storedZone(String deployment) {
         return Optional.ofNullable(zones.get(deployment));
+    }
+
+    private Stream<JsonNode> allZones() {
+        return zones.keySet().stream().flatMap(deployment -> zone(deployment).stream());
     }
 
     public Optional<JsonNode> request(String deployment) {
@@ -162,7 +179,7 @@ public final class Deployments {
      * clusters yet may use any.
      */
     boolean isUnused(String site) {
-        return zones.values().stream()
+        return allZones()
                 .map(Deployments::sites)
                 .noneMatch(used -> used.size() < Role.values().length || used.contains(site));
     }
@@ -174,7 +191,7 @@ public final class Deployments {
      */
     public Optional<String> refusal(JsonNode zone) {
         return NamespaceAllocation.of(zone)
-                .refusal(zones.values().stream().map(NamespaceAllocation::of).toList());
+                .refusal(allZones().map(NamespaceAllocation::of).toList());
     }
 
     static Optional<String> deploymentOf(String namespace) {

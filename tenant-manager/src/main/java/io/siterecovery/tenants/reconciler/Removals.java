@@ -176,6 +176,8 @@ record Removals(
             unassigned
                     .withObject("/metadata/labels")
                     .put(ApiGroups.ISOLATION_LABEL, TenantPolicy.UNASSIGNED);
+            // A later deployment in this namespace may have other clusters.
+            unassigned.withObject("/metadata/annotations").putNull(ApiGroups.REPLACED_SITES);
             quorum.merge(ResourceKind.NAMESPACE, "", namespace, unassigned);
         }
         kafka.remove(

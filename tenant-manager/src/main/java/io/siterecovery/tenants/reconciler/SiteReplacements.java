@@ -4,7 +4,6 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
@@ -52,10 +51,8 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
 
     /** Validates the request and applies it, unless it is rejected or a dry run. */
     public Decision replace(Request request, JsonNode zone) {
-        // Not from the watch, which may lag behind an earlier request.
-        JsonNode namespace =
-                quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(request.deployment()))
-                        .orElseThrow();
+        SiteRecords records = new SiteRecords(quorum);
+        JsonNode namespace = records.namespace(request.deployment());
         Decision decision = decide(request, zone, namespace);
         if (request.dryRun()) {
             return decision;
@@ -64,7 +61,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
             case Decision.Replace(ReplacedSites next) -> {
                 new Kubeconfigs(quorum)
                         .stage(request.deployment(), request.role(), request.kubeconfig());
-                commit(namespace, next);
+                records.write(namespace, next);
                 LOG.atInfo()
                         .addKeyValue("tenant", request.deployment())
                         .addKeyValue("role", request.role().value())
@@ -74,15 +71,10 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
                         .log("site replaced");
                 complete(request, zone, next);
             }
-            case Decision.AlreadyReplaced _ -> complete(request, zone, replacedIn(namespace));
+            case Decision.AlreadyReplaced _ -> complete(request, zone, SiteRecords.in(namespace));
             case Decision.Unsuitable _, Decision.InUse _ -> {}
         }
         return decision;
-    }
-
-    static ReplacedSites replacedIn(JsonNode namespace) {
-        return ReplacedSites.read(
-                namespace.at("/metadata/annotations").path(ApiGroups.REPLACED_SITES).asText(null));
     }
 
     private Decision decide(Request request, JsonNode zone, JsonNode namespace) {
@@ -96,7 +88,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
             return new Decision.Unsuitable(
                     "the new cluster failed preflight checks: " + Preflight.summary(findings));
         }
-        ReplacedSites replaced = replacedIn(namespace);
+        ReplacedSites replaced = SiteRecords.in(namespace);
         Decision decision =
                 new SiteReplacement(
                                 zone,
@@ -142,15 +134,6 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
                 .stream()
                 .map(KubernetesJson::tree)
                 .toList();
-    }
-
-    /** Fails if the Namespace has changed, so that only one of two concurrent requests wins. */
-    private void commit(JsonNode namespace, ReplacedSites next) {
-        ObjectNode patch = KubernetesJson.mapper().createObjectNode();
-        ObjectNode metadata = patch.putObject("metadata");
-        metadata.set("resourceVersion", namespace.at("/metadata/resourceVersion"));
-        metadata.putObject("annotations").put(ApiGroups.REPLACED_SITES, next.annotation());
-        quorum.merge(ResourceKind.NAMESPACE, "", namespace.at("/metadata/name").asText(), patch);
     }
 
     private void complete(Request request, JsonNode zone, ReplacedSites replaced) {

@@ -77,8 +77,8 @@ record ZoneWrites(Quorum quorum, Clock clock) {
         }
     }
 
-    /** Corrects a zone that names a retired cluster. Returns whether it did. */
-    boolean pinSites(JsonNode zone, ReplacedSites replaced) {
+    /** Corrects a zone that does not name the recorded clusters. */
+    void pinSites(JsonNode zone, ReplacedSites replaced) {
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
         for (Role role : Role.values()) {
             String site = "/spec/" + role.value();
@@ -88,7 +88,6 @@ record ZoneWrites(Quorum quorum, Clock clock) {
         if (!patch.isEmpty()) {
             merge(zone, patch);
         }
-        return !patch.isEmpty();
     }
 
     void report(JsonNode zone, String phase, List<Observed> observed) {

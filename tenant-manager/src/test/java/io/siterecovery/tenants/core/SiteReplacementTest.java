@@ -13,6 +13,7 @@ import io.siterecovery.tenants.core.SiteReplacement.Decision;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,32 @@ class SiteReplacementTest {
     @Test
     void retires_the_lost_primary() {
         assertThat(decide()).isEqualTo(new Decision.Replace(REPLACED));
+    }
+
+    @Test
+    void an_edited_clusterId_changes_no_recorded_site() {
+        replaced =
+                ReplacedSites.read(ReplacedSites.NONE.identified("primary", OLD).annotation())
+                        .identified("dr", OLD)
+                        .identified("dr", WEST)
+                        .identified("primary", NEW);
+        JsonNode original = zone.deepCopy();
+        for (String edit : List.of("", WEST, NEW)) {
+            zone.withObject("/spec/primary").put("clusterId", edit);
+            assertThat(replaced.pin(zone)).isEqualTo(original);
+        }
+        assertThat(decide()).isEqualTo(new Decision.Replace(REPLACED));
+        reporting = List.of("node1");
+        assertThat(inUse()).contains("node agents are reporting");
+    }
+
+    @Test
+    void a_cluster_is_recorded_once_it_was_reached_or_the_deployment_is_active() {
+        Map<Role, String> reached = Map.of(Role.PRIMARY, NEW, Role.DR, WEST);
+        assertThat(SiteReplacement.verified(zone, reached)).isEqualTo(Map.of(Role.DR, WEST));
+        zone.withObject("/status").put("phase", "Active");
+        assertThat(SiteReplacement.verified(zone, reached))
+                .isEqualTo(Map.of(Role.PRIMARY, OLD, Role.DR, WEST));
     }
 
     @Test

@@ -38,6 +38,16 @@ class ReplaceSiteE2E {
         in.primary.apply(FailoverWorld.group(CANONICAL, NAMESPACE, "shop", "web", "db"));
         awaitReady(in.primary);
         String oldCluster = primaryInZone();
+        in.quorum.ok(
+                "patch",
+                "protectionzone",
+                "prod",
+                "-n",
+                "dr-prod",
+                "--type=merge",
+                "-p",
+                "{\"spec\":{\"primary\":{\"clusterId\":\"edited-by-a-tenant\"}}}");
+        awaitText(this::primaryInZone, oldCluster);
 
         String sandbox = in.world.rebuild("cluster1");
         String replace = find(sandbox, "pgctl (deployment replace-site .*)").getFirst() + " --yes";
