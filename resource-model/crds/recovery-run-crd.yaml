@@ -1644,6 +1644,10 @@ spec:
                         type: string
                         maxLength: 64
                       maxItems: 16
+                    confirmingUser:
+                      description: Name of the user who confirmed it. Unset if the name could not be verified.
+                      type: string
+                      maxLength: 1024
                   required:
                   - group
                   - total

@@ -27,7 +27,12 @@ public record GroupOutcome(
                         value = "UIDs of the group's Failovers that may have lost data.",
                         maxLength = 64,
                         maxItems = MAX_LOSSY_FAILOVERS)
-                @Nullable List<String> lossyFailovers) {
+                @Nullable List<String> lossyFailovers,
+        @Schema(
+                        value =
+                                "Name of the user who confirmed it. Unset if the name could not be verified.",
+                        maxLength = 1024)
+                @Nullable String confirmingUser) {
 
     public static final int MAX_LOSSY_FAILOVERS = 16;
     public static final int MAX_MESSAGE = 512;

@@ -231,16 +231,14 @@ final class RunDocument {
                             .formatted(source);
             case "F" ->
                     "%s confirmed that the unreachable nodes of %s were powered off. This was not verified."
-                            .formatted(confirmer(), source);
+                            .formatted(confirmer(step), source);
             default -> null;
         };
     }
 
     /** Another user may have renewed a confirmation that had lapsed. */
-    private String confirmer() {
-        return report.decisions().stream().anyMatch(one -> one.action() == Action.CONFIRM)
-                ? "An operator (see Approvals and decisions)"
-                : "The requester";
+    private String confirmer(Step step) {
+        return report.outcome(step.name()).map(GroupOutcome::confirmingUser).orElse("An operator");
     }
 
     private Section decisions() {

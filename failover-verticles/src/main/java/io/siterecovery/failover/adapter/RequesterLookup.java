@@ -7,6 +7,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.request.Requester;
 import io.siterecovery.failover.core.request.Requester.Trust;
+import io.siterecovery.failover.core.request.RunAttribution;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -20,7 +21,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Determines who requested a failover or test. A username in the annotation is trusted only if an
@@ -54,27 +54,33 @@ public final class RequesterLookup {
 
     /** The requester; empty if no API server verifies the name, or the lookup is still pending. */
     public Optional<String> of(ObjectRef place, CustomResourceFact order) {
-        String run = order.meta().annotations().get(ApiGroups.RUN_UID);
-        Optional<String> creator = creator(place, order);
-        boolean isOfRun =
-                run != null
-                        && place.cluster().equals(FactKey.QUORUM)
-                        && creator.isPresent()
-                        && creator.equals(verification(FactKey.QUORUM).map(Trust::account));
-        return isOfRun ? requesterOfRun(place.namespace(), run) : creator;
+        return isOfRun(place, order)
+                ? new RunAttribution(object -> runOf(place, object)).of(order)
+                : creator(place, order);
     }
 
-    /** What the control plane creates for a RecoveryRun was requested by that run's requester. */
-    private Optional<String> requesterOfRun(String namespace, @Nullable String uid) {
-        return view.list(FactKey.QUORUM, ResourceKind.RECOVERY_RUN, namespace).values().stream()
+    private boolean isOfRun(ObjectRef place, CustomResourceFact object) {
+        Optional<String> creator = creator(place, object);
+        return object.meta().annotations().containsKey(ApiGroups.RUN_UID)
+                && place.cluster().equals(FactKey.QUORUM)
+                && creator.isPresent()
+                && creator.equals(verification(FactKey.QUORUM).map(Trust::account));
+    }
+
+    private Optional<CustomResourceFact> runOf(ObjectRef place, CustomResourceFact object) {
+        String uid = object.meta().annotations().get(ApiGroups.RUN_UID);
+        return view
+                .list(FactKey.QUORUM, ResourceKind.RECOVERY_RUN, place.namespace())
+                .values()
+                .stream()
                 .flatMap(
                         fact ->
                                 fact instanceof CustomResourceFact run
                                                 && run.meta().uid().equals(uid)
-                                        ? Stream.ofNullable(
-                                                run.status().path("requestedBy").textValue())
+                                        ? Stream.of(run)
                                         : Stream.empty())
-                .findFirst();
+                .findFirst()
+                .filter(_ -> isOfRun(place, object));
     }
 
     private Optional<String> creator(ObjectRef place, CustomResourceFact order) {

@@ -46,7 +46,7 @@ public record ChildFailover(CustomResourceFact fact) {
                         null,
                         hold ? true : null);
         return new RunEffect.CreateFailover(
-                Objects.requireNonNull(step.child()), spec, run.childAnnotations());
+                Objects.requireNonNull(step.child()), spec, run.childAnnotations(draft.decisions));
     }
 
     String uid() {

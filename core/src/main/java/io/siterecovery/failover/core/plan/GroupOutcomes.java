@@ -142,7 +142,10 @@ final class GroupOutcomes {
                         merged.succeeded(),
                         merged.virtualMachines(),
                         confirmation(status).orElse(merged.confirmedBy()),
-                        lossy.isEmpty() ? null : List.copyOf(lossy)));
+                        lossy.isEmpty() ? null : List.copyOf(lossy),
+                        confirmation(status).equals(Optional.of(Confirmation.USER))
+                                ? status.orderedBy()
+                                : merged.confirmingUser()));
     }
 
     private static Optional<Confirmation> confirmation(FailoverStatus status) {
@@ -234,7 +237,7 @@ final class GroupOutcomes {
 
     private GroupOutcome outcome(Step step) {
         return outcomes.getOrDefault(
-                step.name(), new GroupOutcome(step.name(), 0, 0, null, null, null));
+                step.name(), new GroupOutcome(step.name(), 0, 0, null, null, null, null));
     }
 
     private static GroupOutcome with(GroupOutcome outcome, Stream<Vm> found) {
@@ -245,7 +248,8 @@ final class GroupOutcomes {
                 (int) vms.stream().filter(vm -> vm.result().isSuccess()).count(),
                 vms.isEmpty() || vms.size() > Names.MEMBERS ? null : vms,
                 outcome.confirmedBy(),
-                outcome.lossyFailovers());
+                outcome.lossyFailovers(),
+                outcome.confirmingUser());
     }
 
     private static Vm shortened(Vm vm) {
@@ -274,7 +278,8 @@ final class GroupOutcomes {
                                 one.succeeded(),
                                 null,
                                 one.confirmedBy(),
-                                one.lossyFailovers()));
+                                one.lossyFailovers(),
+                                one.confirmingUser()));
             }
         }
         return List.copyOf(fitted);

@@ -116,7 +116,9 @@ final class PlanSteps {
         } else if (rejection != null) {
             notFollowed(plan, step, "its RecoveryRun cannot be created: " + rejection);
         } else {
-            return Optional.of(new RunEffect.CreateRun(name, spec(plan), run.childAnnotations()));
+            return Optional.of(
+                    new RunEffect.CreateRun(
+                            name, spec(plan), run.childAnnotations(draft.decisions)));
         }
         return Optional.empty();
     }

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.testfailover.CopyNames;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -88,13 +89,21 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
                                 own -> idOf(own).equals(group) && Boolean.TRUE.equals(own.force()));
     }
 
-    /** What a run creates inherits its timeouts and its requester. */
-    Map<String, String> childAnnotations() {
+    /**
+     * What a run creates inherits its timeouts, its requester and its latest confirmation.
+     *
+     * @param decisions including those that are not stored yet
+     */
+    Map<String, String> childAnnotations(List<RecoveryRunStatus.Decision> decisions) {
         Map<String, String> annotations = new TreeMap<>(meta.annotations());
         annotations
                 .keySet()
                 .retainAll(Limits.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
         annotations.put(ApiGroups.RUN_UID, meta.uid());
+        decisions.reversed().stream()
+                .filter(decision -> decision.action() == RecoveryDecisionSpec.Action.CONFIRM)
+                .findFirst()
+                .ifPresent(decision -> annotations.put(ApiGroups.CONFIRMATION_UID, decision.uid()));
         return annotations;
     }
 

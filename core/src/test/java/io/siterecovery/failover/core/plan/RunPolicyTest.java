@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import java.util.Objects;
 import java.util.Optional;
@@ -133,6 +134,8 @@ class RunPolicyTest extends RunScene {
         end(WEB, "Failed");
         assertThat(progress()).isEqualTo("Waiting: Succeeded Failed");
         answer("alice", WEB, 1, Action.CONFIRM);
+        assertThat(Objects.requireNonNull(failovers.get(child(WEB))).meta().annotations())
+                .containsEntry(ApiGroups.CONFIRMATION_UID, run.decisions().getLast().uid());
         assertThat(child(WEB)).endsWith("-2");
         assertThat(spec(WEB).path("force").asBoolean()).isTrue();
     }

@@ -88,12 +88,12 @@ class RunReportTest extends RunScene {
     void a_confirmation_by_a_taint_is_not_attributed_to_a_person() {
         start("'type':'emergency'");
         arrive(DB, overridden("OutOfService"), "db-1", "Running");
-        arrive(WEB, overridden("Confirmed"), "web-1", "Running");
+        arrive(WEB, overridden("Confirmed") + ",'orderedBy':'dba'", "web-1", "Running");
 
         assertThat(rows("Data protection"))
                 .satisfiesExactly(
                         db -> assertThat(db).contains("out of service").doesNotContain("requester"),
-                        web -> assertThat(web).contains("The requester confirmed"));
+                        web -> assertThat(web).contains("dba confirmed"));
         assertThat(String.join("\n", runReport().notTested()))
                 .contains("an operator confirmed for: shop/web.", "out of service for: shop/db.");
     }
@@ -210,7 +210,8 @@ class RunReportTest extends RunScene {
                                 .mapToObj(
                                         i ->
                                                 new GroupOutcome(
-                                                        "a/" + i, 256, 256, vms, null, null)));
+                                                        "a/" + i, 256, 256, vms, null, null,
+                                                        null)));
 
         assertThat(fitted).hasSize(256).allMatch(group -> group.succeeded() == 256);
         assertThat(fitted.getFirst().virtualMachines()).isEqualTo(vms);
