@@ -12,6 +12,7 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.GroupPlan.Basis;
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
@@ -176,7 +177,9 @@ record PlanPreview(SitePlan site, SiteCatalog catalog, FailoverOptions options) 
         for (SiteRecovery.Approval approval : approvals(plan, groups)) {
             String what =
                     "the approval %s by %s"
-                            .formatted(approval.step(), String.join(" or ", approval.users()));
+                            .formatted(
+                                    approval.step(),
+                                    UserText.line(String.join(" or ", approval.users())));
             terminal.warning(
                     options.isUnattended()
                             ? "Plan %s skips %s, because of %s"

@@ -1,5 +1,7 @@
 package io.siterecovery.platform;
 
+import io.siterecovery.model.UserText;
+
 /**
  * A failed call to a cluster's API. After {@link Reason#UNREACHABLE} it is unknown whether a write
  * took place.
@@ -35,7 +37,8 @@ public final class KubernetesFailure extends RuntimeException {
      * @param code the HTTP status; 0 if there was no response
      */
     public KubernetesFailure(Reason reason, int code, String message) {
-        super(message);
+        // API servers and webhooks quote the values that they reject.
+        super(UserText.line(String.valueOf(message)));
         this.reason = reason;
         this.code = code;
     }

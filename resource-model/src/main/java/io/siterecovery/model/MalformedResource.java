@@ -8,7 +8,7 @@ public final class MalformedResource extends RuntimeException {
     private final String path;
 
     public MalformedResource(String path, String fault) {
-        super(path + ": " + fault);
+        super(UserText.line(path + ": " + fault));
         this.path = path;
     }
 

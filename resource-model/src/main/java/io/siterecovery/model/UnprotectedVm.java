@@ -28,9 +28,6 @@ public record UnprotectedVm(
     private static final int MAX_MESSAGE = 400;
 
     public UnprotectedVm {
-        message =
-                message.length() <= MAX_MESSAGE
-                        ? message
-                        : message.substring(0, MAX_MESSAGE - 1) + "…";
+        message = UserText.line(message, MAX_MESSAGE);
     }
 }

@@ -23,6 +23,7 @@ import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.Untyped;
+import io.siterecovery.model.UserText;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.NodeSelectors;
 import io.siterecovery.model.definition.PodAffinity;
@@ -237,9 +238,7 @@ public final class Projections {
             String stops = STOPS_A_START.get(condition.at("type").textOr(""));
             String message = condition.at("message").textOr("");
             if (condition.at("status").textOr("").equals(stops) && !message.isEmpty()) {
-                return message.length() <= MAX_PROBLEM
-                        ? message
-                        : message.substring(0, MAX_PROBLEM - 1) + "…";
+                return UserText.line(message, MAX_PROBLEM);
             }
         }
         return null;

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.platform.Granted;
 import io.siterecovery.platform.Tenant;
 import java.util.Optional;
@@ -97,9 +98,7 @@ final class Deployment {
                                         "the deployment "
                                                 + tenant.name()
                                                 + " is cordoned ("
-                                                // A line break would let the reason forge a next
-                                                // step.
-                                                + why.replaceAll("\\R", " ")
+                                                + UserText.line(why)
                                                 + "); an emergency failover is still possible");
         return cordoned.isEmpty()
                 ? DeploymentRestrictions.NONE

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.definition;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.UserText;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -34,7 +35,7 @@ public record SyncResult(
 
     public SyncResult {
         findings = List.copyOf(findings);
-        waiting = List.copyOf(waiting);
+        waiting = waiting.stream().map(UserText::line).toList();
     }
 
     public SyncResult with(List<String> vmsWaiting, RemainingQuota left) {
@@ -73,7 +74,12 @@ public record SyncResult(
                         .toList();
     }
 
+    /** One line, although it quotes the names and values of users' objects. */
     public static String described(SyncProblem finding) {
+        return UserText.line(sentence(finding));
+    }
+
+    private static String sentence(SyncProblem finding) {
         return switch (finding) {
             case SyncProblem.Missing(var id, var why, _) -> id + " " + why;
             case SyncProblem.Refused(var id, var why, _) -> id + " was rejected: " + why;

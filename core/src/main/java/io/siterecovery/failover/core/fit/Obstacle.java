@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.fit;
 
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.UserText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,6 +17,10 @@ import java.util.function.Function;
 public record Obstacle(String namespace, String vm, Cause cause, String detail) {
 
     private static final int MAX_NAMES = 3;
+
+    public Obstacle {
+        detail = UserText.line(detail);
+    }
 
     /** In the order in which a user has to deal with them. */
     public enum Cause {

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.refusal.Reason;
 import io.siterecovery.failover.core.refusal.ReprotectCause;
 import io.siterecovery.failover.core.refusal.RequestCause;
+import io.siterecovery.model.UserText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,16 +53,25 @@ public record Message(String reason, String summary, String next, List<String> d
     }
 
     static Message of(Reason reason, String summary, Object... args) {
-        return new Message(reason.value(), summary.formatted(args), "", List.of());
+        return new Message(reason.value(), format(summary, args), "", List.of());
     }
 
     /** Adds a next step. */
     Message next(String step, Object... args) {
         return new Message(
-                reason,
-                summary,
-                (next.isEmpty() ? "" : next + NEXT) + step.formatted(args),
-                details);
+                reason, summary, (next.isEmpty() ? "" : next + NEXT) + format(step, args), details);
+    }
+
+    /** Only a template can start a line, so that no value can pass for a next step. */
+    private static String format(String template, Object[] args) {
+        return template.formatted(
+                Stream.of(args)
+                        .map(
+                                arg ->
+                                        arg instanceof Number
+                                                ? arg
+                                                : UserText.line(String.valueOf(arg)))
+                        .toArray());
     }
 
     Message details(List<String> observations) {
@@ -123,8 +133,6 @@ public record Message(String reason, String summary, String next, List<String> d
     }
 
     private static String truncated(String item) {
-        return item.length() <= MAX_DETAIL_LENGTH
-                ? item
-                : item.substring(0, MAX_DETAIL_LENGTH - 1) + "…";
+        return UserText.line(item, MAX_DETAIL_LENGTH);
     }
 }

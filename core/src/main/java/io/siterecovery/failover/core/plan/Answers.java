@@ -197,7 +197,7 @@ public final class Answers {
     private String approvers(Step step) {
         return actions.approvers(step)
                 .filter(users -> !users.isEmpty())
-                .map(users -> String.join(" or ", users))
+                .map(users -> UserText.line(String.join(" or ", users)))
                 .orElse("an approval that nobody can give, because of notRequester");
     }
 

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.plan;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.UserText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,6 @@ public record Inventory(
 
     String unknownSite(String field, String name) {
         return "%s: the deployment has no cluster \"%s\". Use %s, %s, primary or dr"
-                .formatted(field, name, sites.getFirst(), sites.getLast());
+                .formatted(field, UserText.line(name), sites.getFirst(), sites.getLast());
     }
 }

@@ -6,6 +6,7 @@ import io.siterecovery.model.DrbdReplicationPolicySpec.ClassMapping;
 import io.siterecovery.model.DrbdReplicationPolicySpec.Site;
 import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.model.ProtectionRequestSpec;
+import io.siterecovery.model.UserText;
 import io.siterecovery.model.definition.DefinitionCopy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,7 +78,7 @@ public final class Eligibility {
         if (subject.source().isEmpty()) {
             return refused(
                     "sourceCluster %s is not a cluster of this deployment; set it to the cluster that runs %s, as named in the DRBDReplicationPolicy"
-                            .formatted(order.sourceCluster(), vm));
+                            .formatted(UserText.line(order.sourceCluster()), vm));
         }
         String source = subject.source().get();
         if (!subject.namespaceIsOurs()) {
@@ -170,7 +171,8 @@ public final class Eligibility {
                                 faults.add(
                                         "%s is not a cluster of this deployment (clusters: %s)"
                                                 .formatted(
-                                                        site.name(), String.join(" and ", sites))));
+                                                        UserText.line(site.name()),
+                                                        String.join(" and ", sites))));
         return faults;
     }
 
@@ -181,7 +183,9 @@ public final class Eligibility {
                 .map(
                         site ->
                                 "replicationEndpoint %s of DRBDReplicationPolicy %s must be <host>:<port> with a port from 7000 to 7999"
-                                        .formatted(site.replicationEndpoint(), policy.name()))
+                                        .formatted(
+                                                UserText.line(site.replicationEndpoint()),
+                                                policy.name()))
                 .toList();
     }
 

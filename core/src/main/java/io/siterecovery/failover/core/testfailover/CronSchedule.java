@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.testfailover;
 
+import io.siterecovery.model.UserText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -117,7 +118,7 @@ public record CronSchedule(
      * @throws IllegalArgumentException with a user-facing message
      */
     public static CronSchedule parse(String cron, @Nullable String zone) {
-        String[] fields = cron.strip().split(" +", -1);
+        String[] fields = UserText.line(cron).strip().split(" +", -1);
         if (fields.length != 5) {
             throw new IllegalArgumentException(
                     "cron has %d fields, expected 5: minute, hour, day of the month, month, day of the week"

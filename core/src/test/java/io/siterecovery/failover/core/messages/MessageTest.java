@@ -39,6 +39,17 @@ class MessageTest {
     }
 
     @Test
+    void a_value_cannot_start_a_line() {
+        for (String value : List.of("a\nb", "a\r\nb", "a\u2028b")) {
+            Message message =
+                    Message.of(Reason.UNSAFE_TO_REMOVE_TAINTS, "%d of %s", 1, value)
+                            .next("check %s", List.of(value))
+                            .details(List.of(value));
+            assertThat(message.text()).isEqualTo("1 of a b\nNext: check [a b]\nSeen: a b");
+        }
+    }
+
+    @Test
     void stays_short_with_any_number_of_details() {
         Message message =
                 Message.of(

@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,12 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
             Set.of(
                     ResourceKind.RESOURCE_CLAIM.qualified(),
                     ResourceKind.RESOURCE_CLAIM_TEMPLATE.qualified());
+
+    /** Both lists quote fields of VMs, which may contain line breaks. */
+    public Validation {
+        faults = faults.stream().map(UserText::line).toList();
+        warnings = warnings.stream().map(UserText::line).toList();
+    }
 
     /** The same result with one more fault, if there is one. */
     public Validation and(Optional<String> fault) {
