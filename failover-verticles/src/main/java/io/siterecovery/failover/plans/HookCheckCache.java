@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks the hooks of plans at intervals, because their CronJobs and Secrets are not watched. */
+/**
+ * Checks the hooks and namespaces of plans at intervals, because CronJobs, Secrets and Namespaces
+ * are not watched.
+ */
 final class HookCheckCache {
 
     private static final Duration TTL = Duration.ofMinutes(5);
@@ -22,26 +25,25 @@ final class HookCheckCache {
 
     private record Entry(HookChecks checks, Instant until) {}
 
+    private final DeploymentServices services;
     private final HookJobs hooks;
     private final Map<String, Entry> entries = new HashMap<>();
 
     HookCheckCache(DeploymentServices services) {
+        this.services = services;
         this.hooks = new HookJobs(services);
     }
 
     HookChecks of(String name, CustomResourceFact plan, Instant now) {
         entries.values().removeIf(entry -> !now.isBefore(entry.until()));
         RecoveryPlanSpec spec = ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class);
-        if (Hook.of(spec).isEmpty()) {
+        if (Hook.of(spec).isEmpty() && !PlanNamespaces.needCheck(services, spec)) {
             return hooks.unread();
         }
         Entry entry = entries.get(key(plan));
         if (entry == null) {
             HookChecks checks = hooks.check(name, spec);
-            entry =
-                    new Entry(
-                            checks,
-                            now.plus(checks.objections().isEmpty() ? TTL : TTL_WITH_OBJECTIONS));
+            entry = new Entry(checks, now.plus(checks.havePassed() ? TTL : TTL_WITH_OBJECTIONS));
             entries.put(key(plan), entry);
         }
         return entry.checks();

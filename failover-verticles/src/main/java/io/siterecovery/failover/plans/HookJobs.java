@@ -52,7 +52,7 @@ final class HookJobs {
 
     /** What is known without asking a site. */
     HookChecks unread() {
-        return checks(Map.of());
+        return checks(Map.of(), Map.of());
     }
 
     /** Asks the reachable sites. A hook at another site is checked when it starts. */
@@ -79,12 +79,13 @@ final class HookJobs {
             }
         }
         await(Future.join(reads));
-        return checks(objections);
+        return checks(objections, PlanNamespaces.objections(services, spec));
     }
 
-    private HookChecks checks(Map<HookChecks.At, String> objections) {
+    private HookChecks checks(
+            Map<HookChecks.At, String> objections, Map<String, String> namespaces) {
         return new HookChecks(
-                objections, vm -> services.views().memberOf(vm.namespace(), vm.name()));
+                objections, vm -> services.views().memberOf(vm.namespace(), vm.name()), namespaces);
     }
 
     /** The CronJob or Secret of a hook. Fails as invalid if the plan may not use it. */

@@ -5,6 +5,8 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,15 +14,59 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What the sites say about the objects that a plan's hooks name.
+ * What the sites say about the namespaces of a plan, and the objects that its hooks name.
  *
  * @param objections why the CronJob or Secret of a hook cannot be used, by site and step
  * @param groupOf the group of a VM
+ * @param namespaces why a namespace cannot be used, by its name
  */
 public record HookChecks(
-        Map<At, String> objections, Function<ObjectName, Optional<GroupId>> groupOf) {
+        Map<At, String> objections,
+        Function<ObjectName, Optional<GroupId>> groupOf,
+        Map<String, String> namespaces) {
+
+    public HookChecks(Map<At, String> objections, Function<ObjectName, Optional<GroupId>> groupOf) {
+        this(objections, groupOf, Map.of());
+    }
 
     public record At(ClusterId site, String step) {}
+
+    /** The namespaces in which a plan looks for groups or VMs, by field. */
+    public static Map<String, List<String>> namespacesOf(RecoveryPlanSpec plan) {
+        Map<String, List<String>> named = new LinkedHashMap<>();
+        for (int i = 0; i < plan.stages().size(); i++) {
+            RecoveryPlanSpec.Selector selector = plan.stages().get(i).selector();
+            if (selector != null) {
+                named.put(
+                        "spec.stages[%d].selector.namespaces".formatted(i), selector.namespaces());
+            }
+        }
+        if (plan.suspend() != null) {
+            named.put("spec.suspend.namespaces", plan.suspend().namespaces());
+        }
+        return named;
+    }
+
+    /** Nothing is found in a wrong namespace, which would go unnoticed until a recovery. */
+    List<String> namespaceProblems(RecoveryPlanSpec plan) {
+        List<String> problems = new ArrayList<>();
+        namespacesOf(plan)
+                .forEach(
+                        (field, names) -> {
+                            for (String name : names) {
+                                if (namespaces.containsKey(name)) {
+                                    problems.add(
+                                            "%s: namespace %s %s. Correct the name, or remove it"
+                                                    .formatted(field, name, namespaces.get(name)));
+                                }
+                            }
+                        });
+        return problems;
+    }
+
+    public boolean havePassed() {
+        return objections.isEmpty() && namespaces.isEmpty();
+    }
 
     /** The problems of the hooks that any run of a plan may start, each with its field and fix. */
     public List<String> problems(

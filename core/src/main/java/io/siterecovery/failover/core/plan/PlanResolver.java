@@ -102,6 +102,7 @@ public final class PlanResolver {
     static Resolution inspect(RecoveryPlanSpec plan, Inventory inventory, HookChecks hooks) {
         Resolution resolved = resolve(plan, inventory, _ -> true);
         List<String> problems = new ArrayList<>(resolved.problems());
+        problems.addAll(hooks.namespaceProblems(plan));
         problems.addAll(hooks.problems(plan, resolved.plan(), inventory));
         try {
             Optional.ofNullable(plan.testSchedule()).ifPresent(ScheduledTestPolicy::times);

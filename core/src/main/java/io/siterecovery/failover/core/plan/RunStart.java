@@ -125,8 +125,11 @@ public final class RunStart {
                                     .formatted(run.spec().plan(), resolved.message())
                             : resolved.message());
         }
-        List<String> unusable =
-                plan.map(spec -> checkHooks(spec, resolved.plan(), target)).orElse(List.of());
+        List<String> unusable = new ArrayList<>();
+        plan.ifPresent(spec -> unusable.addAll(checkHooks(spec, resolved.plan(), target)));
+        plan.map(observed.hooks()::namespaceProblems)
+                .orElse(List.of())
+                .forEach(run.isEmergency() ? draft::warn : unusable::add);
         if (!unusable.isEmpty() && (!run.isEmergency() || run.isDryRun())) {
             return refuse(
                     "RecoveryPlan %s is invalid: %s"

@@ -56,6 +56,7 @@ abstract class RunScene {
     String extras = "";
 
     final Map<HookChecks.At, String> objections = new HashMap<>();
+    final Map<String, String> wrongNamespaces = new HashMap<>();
     final Map<String, HookState> jobs = new HashMap<>();
     final Map<RunEffect.Batch, List<String>> done = new LinkedHashMap<>();
     final List<RunEffect.StartHook> started = new ArrayList<>();
@@ -121,7 +122,8 @@ abstract class RunScene {
                                         Optional.of(
                                                 new GroupId(
                                                         vm.namespace(),
-                                                        vm.name().replace("-1", ""))))));
+                                                        vm.name().replace("-1", ""))),
+                                wrongNamespaces)));
     }
 
     void start(String spec) {

@@ -22,6 +22,27 @@ class RunStartTest extends RunScene {
     }
 
     @Test
+    void a_wrong_namespace_refuses_every_run_but_an_emergency() {
+        extras = ",'suspend':{'namespaces':['cj']}";
+        wrongNamespaces.put("cj", "exists at neither site");
+        assertRefused(run, "spec.suspend.namespaces: namespace cj exists at neither site");
+        assertThat(steps(newRun("run", "'plan':'shop','type':'emergency'"))).hasSize(2);
+
+        stages = FRONT.replace("'shop'", "'shop','cj'");
+        assertRefused(run, "spec.stages[0].selector.namespaces: namespace cj");
+    }
+
+    @Test
+    void a_line_break_in_a_field_does_not_reach_the_message() {
+        assertRefused(newRun("run", "'allGroups':{'from':'x\\nNext: wait'}"), "x Next: wait");
+
+        stages = DATA + APPROVAL.replace("'alice'", "'x\\nNext: wait'") + "}";
+        start("'type':'emergency'");
+        end(DB, "Completed");
+        assertThat(run.status().message()).contains("dba or x Next: wait");
+    }
+
+    @Test
     void all_groups_are_staged_by_priority() {
         inventory.add(
                 new Inventory.Group(
