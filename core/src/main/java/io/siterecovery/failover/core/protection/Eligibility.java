@@ -184,7 +184,8 @@ public final class Eligibility {
                         site ->
                                 "replicationEndpoint %s of DRBDReplicationPolicy %s must be <host>:<port> with a port from 7000 to 7999"
                                         .formatted(
-                                                UserText.line(site.replicationEndpoint()),
+                                                UserText.line(
+                                                        String.valueOf(site.replicationEndpoint())),
                                                 policy.name()))
                 .toList();
     }
