@@ -11,11 +11,10 @@
     <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-agent</artifactId>
       <exclusions>
         <exclusion><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></exclusion>
-        <exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></exclusion>
       </exclusions></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId>
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Only for the standalone process. Applications that embed the operator choose their own logger. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope><optional>true</optional></dependency>

@@ -1,8 +1,10 @@
 package io.siterecovery.operator;
 
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
 import io.siterecovery.operator.core.ClusterPolicy;
 import io.siterecovery.operator.core.HolderSettings;
 import io.siterecovery.operator.core.MetadataSettings;
@@ -42,6 +44,9 @@ public final class OperatorMain {
             """;
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** A watch is opened again if a ping is still unanswered when the next one is due. */
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(15);
 
     /** Creating the metadata of a large disk, or a peer's timeout, takes the longest. */
     private static final Duration MAX_COMMAND = Duration.ofMinutes(2);
@@ -173,7 +178,19 @@ public final class OperatorMain {
     }
 
     private static KubernetesClient client() {
-        return new KubernetesClientBuilder().build();
+        return client(Config.autoConfigure(null), PING_INTERVAL);
+    }
+
+    /**
+     * OkHttp pings each watch. The JDK's client does not, so it would take up to ten minutes to
+     * notice an API server that has lost power.
+     */
+    static KubernetesClient client(Config config, Duration pingInterval) {
+        config.setWebsocketPingInterval(pingInterval.toMillis());
+        return new KubernetesClientBuilder()
+                .withHttpClientFactory(new OkHttpClientFactory())
+                .withConfig(config)
+                .build();
     }
 
     /** The process needs no orderly stop: it continues from any point when it starts again. */
