@@ -5,7 +5,6 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.platform.Keeper;
@@ -65,7 +64,8 @@ final class ClusterWatch {
          */
         void volume(String key, @Nullable ClusterFact fact);
 
-        void machine(VirtualMachineFact vm);
+        /** Any other object was created or changed. */
+        void observed(ClusterFact fact);
     }
 
     private final TenantContext tenant;
@@ -273,8 +273,8 @@ final class ClusterWatch {
         }
         if (kind == WatchedKind.PERSISTENT_VOLUME) {
             listener.volume(key, fact);
-        } else if (fact instanceof VirtualMachineFact vm) {
-            listener.machine(vm);
+        } else if (fact != null) {
+            listener.observed(fact);
         }
     }
 

@@ -9,8 +9,6 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
-import io.siterecovery.events.cluster.VirtualMachineDefinition;
-import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.model.ResourceKind;
@@ -18,6 +16,7 @@ import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.TenantContext;
 import io.siterecovery.platform.TenantPart;
 import io.siterecovery.watchers.core.FrontendVolumes;
+import io.siterecovery.watchers.core.ReferredKinds;
 import io.siterecovery.watchers.core.ResourceOwners;
 import io.siterecovery.watchers.core.WatchedKind;
 import io.vertx.core.Context;
@@ -61,8 +60,8 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     private final Map<String, DrbdRouter> routers = new HashMap<>();
 
     /**
-     * Kinds of objects that VMs refer to besides their disks. Only these are watched, because each
-     * watch costs resources here and at the API server, and most deployments need few kinds.
+     * Kinds of objects that VMs and routes refer to, besides disks. Only these are watched, because
+     * each watch costs resources here and at the API server, and most deployments need few kinds.
      */
     private final Set<String> referredTo = new HashSet<>();
 
@@ -109,7 +108,7 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
                             } else if (data instanceof ConfigurationFact) {
                                 referredTo.add(FactKey.parse(key).kind());
                             } else if (data instanceof VirtualMachineFact vm) {
-                                machine(vm);
+                                observed(vm);
                             } else if (data instanceof CustomResourceFact resource) {
                                 drbdVolume(FactKey.parse(key), resource);
                             }
@@ -330,13 +329,8 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     }
 
     @Override
-    public void machine(VirtualMachineFact vm) {
-        VirtualMachineDefinition definition = vm.definition();
-        boolean added = false;
-        for (Need need : definition == null ? List.<Need>of() : definition.needs()) {
-            added |= referredTo.add(need.kind());
-        }
-        if (added) {
+    public void observed(ClusterFact fact) {
+        if (referredTo.addAll(ReferredKinds.of(fact))) {
             // At both sites, because the other one may already have a copy.
             watches.forEach(watch -> watch.watchConfiguration(referredTo));
         }

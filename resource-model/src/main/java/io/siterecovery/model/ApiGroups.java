@@ -174,6 +174,9 @@ public final class ApiGroups {
      */
     public static final String HOOK_FOR = PREFIX + "hook-for";
 
+    /** Label of a hook's pod, for network policies: {@code job}, {@code http} or {@code probe}. */
+    public static final String HOOK_LABEL = PREFIX + "hook";
+
     /**
      * On a namespace {@code dr-<d>}: {@code <range>[,<range>…]} of addresses that http hooks may
      * call.

@@ -82,7 +82,7 @@ public final class DefinitionPairs {
                         observed,
                         way,
                         _ -> false,
-                        new IncludedResources(observed, way.from()).absentPolicies())
+                        new IncludedResources(observed, way.from()).policiesToCreate())
                 .getFirst();
     }
 

@@ -229,15 +229,19 @@ final class SyncPass {
                                             found.get(),
                                             DeletionReason.DISK_REPLACED,
                                             List.of()));
-            case Step.Retain(ObjectNode patch) ->
-                    write(
-                                    isOwnershipUnchanged(),
-                                    pair,
-                                    "source set to Retain",
-                                    List.of(),
-                                    () -> writes.change(memory.direction.from(), pair.id(), patch))
-                            .mapEmpty();
+            case Step.Retain(var patch) -> changeSource(pair, "source set to Retain", patch);
+            case Step.Renew(var patch) -> changeSource(pair, "source's certificate renewed", patch);
         };
+    }
+
+    private Future<Void> changeSource(DefinitionPair pair, String done, ObjectNode patch) {
+        return write(
+                        isOwnershipUnchanged(),
+                        pair,
+                        done,
+                        List.of(),
+                        () -> writes.change(memory.direction.from(), pair.id(), patch))
+                .mapEmpty();
     }
 
     /**
@@ -275,6 +279,7 @@ final class SyncPass {
                         Step.SyncIfUnused _,
                         Step.Recreate _,
                         Step.Discard _,
+                        Step.Renew _,
                         Step.Retain _ -> {}
             }
         }

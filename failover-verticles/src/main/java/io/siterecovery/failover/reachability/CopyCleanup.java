@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
 import io.siterecovery.failover.core.group.reachability.UnusedCopies;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.Route;
+import io.siterecovery.failover.core.network.RouteNeeds;
 import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -249,7 +250,7 @@ final class CopyCleanup {
         return unused;
     }
 
-    /** A route's Secrets go first, because only the route names them. */
+    /** A route's Secrets and ConfigMaps go first, because only the route names them. */
     private void delete(Copy copy, JsonNode object) {
         String namespace = copy.id().namespace();
         NetworkUsers users = users(copy.site(), namespace);
@@ -258,22 +259,15 @@ final class CopyCleanup {
             return;
         }
         KubernetesApi cluster = services.ports().cluster(copy.site().name());
-        for (String name : users.copies().secretsOnlyOf(copy.id(), object)) {
-            Optional<JsonNode> secret =
-                    await(cluster.get(ResourceKind.SECRET, namespace, name))
+        for (RouteNeeds.Need need : users.copies().neededOnlyBy(copy.id(), object)) {
+            Optional<JsonNode> ours =
+                    await(cluster.get(need.kind(), namespace, need.name()))
                             .map(KubernetesJson::tree)
                             .filter(UnusedCopies::isOurs);
-            if (secret.isPresent()
-                    && await(
-                                    new ObjectUsers(cluster, namespace, Set.of())
-                                            .inUse(
-                                                    Set.of(
-                                                            new Used(
-                                                                    ResourceKind.SECRET,
-                                                                    namespace,
-                                                                    name))))
-                            .isEmpty()) {
-                delete(cluster, ResourceKind.SECRET, secret.get());
+            Set<Used> used = Set.of(new Used(need.kind(), namespace, need.name()));
+            if (ours.isPresent()
+                    && await(new ObjectUsers(cluster, namespace, Set.of()).inUse(used)).isEmpty()) {
+                delete(cluster, need.kind(), ours.get());
             }
         }
         delete(cluster, copy.id().kind(), object);

@@ -206,7 +206,7 @@ public final class DefinitionCopy {
             // Tokens of the source's cluster are not valid on the other.
             copy.remove("secrets");
         } else if (ResourceKind.NETWORKING.contains(kind)) {
-            NetworkFields.removeFrom(kind, copy);
+            NetworkFields.removeFrom(kind, copy, object);
         }
         return copy;
     }

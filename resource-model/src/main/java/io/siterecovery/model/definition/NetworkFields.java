@@ -1,5 +1,6 @@
 package io.siterecovery.model.definition;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
@@ -16,16 +17,11 @@ final class NetworkFields {
     private static final List<String> OF_SITE =
             List.of(
                     GENERATED_HOST,
-                    "metallb.io/ip-allocated-from-pool",
-                    "metallb.universe.tf/ip-allocated-from-pool",
-                    "service.alpha.openshift.io/serving-cert-signed-by",
-                    "service.beta.openshift.io/serving-cert-signed-by",
-                    "field.cattle.io/publicEndpoints",
                     "cert-manager.io/",
                     "acme.cert-manager.io/",
                     "kubernetes.io/tls-acme");
 
-    static void removeFrom(ResourceKind kind, ObjectNode copy) {
+    static void removeFrom(ResourceKind kind, ObjectNode copy, JsonNode source) {
         if (kind.equals(ResourceKind.SERVICE)) {
             service(copy.withObject("/spec"));
         }
@@ -40,13 +36,14 @@ final class NetworkFields {
                             annotation ->
                                     OF_SITE.stream().anyMatch(annotation.getKey()::startsWith));
         }
+        new SiteAssigned(source).removeMarksFrom(copy);
     }
 
     /**
      * With {@code externalIPs}, a Service could intercept traffic to any address at the other site.
      */
     private static void service(ObjectNode spec) {
-        spec.remove(List.of("clusterIPs", "healthCheckNodePort", "externalIPs"));
+        spec.remove(List.of("clusterIPs", "healthCheckNodePort", "externalIPs", "loadBalancerIP"));
         // A ClusterIP Service may have this policy only together with externalIPs.
         if (spec.path("type").asText().equals("ClusterIP")) {
             spec.remove("externalTrafficPolicy");

@@ -196,6 +196,85 @@ class RealServicesIT {
         assertThat(definitions()).isEqualTo(originals);
     }
 
+    @Test
+    @Order(5)
+    void a_change_of_a_routes_secret_arrives() {
+        in.primary.ok(
+                "create", "secret", "generic", "users", "-n", NAMESPACE, "--from-literal=auth=a");
+        in.primary.ok(
+                "annotate",
+                "ingress/web",
+                "-n",
+                NAMESPACE,
+                "nginx.ingress.kubernetes.io/auth-secret=users");
+        eventually(() -> in.dr.ok("get", "secrets", "-n", NAMESPACE), "users");
+        synced("Copied");
+        String changed = "{\"data\":{\"tls.crt\":\"bmV3\"}}";
+        in.primary.ok("patch", "secret/web-tls", "-n", NAMESPACE, "-p", changed);
+        eventually(() -> in.dr.field("secret", "web-tls", NAMESPACE, "{.data}"), "bmV3");
+    }
+
+    @Test
+    @Order(6)
+    void what_an_unknown_controller_assigns_stays_at_its_site() {
+        for (Kubectl site : List.of(in.primary, in.dr)) {
+            String address = site.equals(in.dr) ? "198.51.100.7" : "192.0.2.40";
+            String patch =
+                    "{'metadata':{'annotations':{'example.com/vip':'%1$s'}},'spec':{'loadBalancerIP':'%1$s'}}"
+                            .formatted(address);
+            String status =
+                    "{'status':{'loadBalancer':{'ingress':[{'ip':'%s'}]}}}".formatted(address);
+            site.ok(
+                    "patch",
+                    "service/balanced",
+                    "-n",
+                    NAMESPACE,
+                    "--field-manager=balancer",
+                    "--subresource=status",
+                    "-p",
+                    status.replace('\'', '"'));
+            site.ok(
+                    "patch",
+                    "service/balanced",
+                    "-n",
+                    NAMESPACE,
+                    "--field-manager=balancer",
+                    "-p",
+                    patch.replace('\'', '"'));
+        }
+        in.primary.ok("label", "service/balanced", "-n", NAMESPACE, "edited=yes");
+        eventually(
+                () -> in.dr.field("service", "balanced", NAMESPACE, "{.metadata.labels}"),
+                "edited");
+        assertThat(
+                        in.dr.field(
+                                "service",
+                                "balanced",
+                                NAMESPACE,
+                                "{.spec.loadBalancerIP} {.metadata.annotations.example\\.com/vip}"))
+                .isEqualTo("198.51.100.7 198.51.100.7");
+    }
+
+    @Test
+    @Order(7)
+    void the_example_hooks_meet_the_restricted_pod_security_standard() {
+        in.quorum.apply(
+                "---\n{apiVersion: v1, kind: Namespace, metadata: {name: production, labels: {pod-security.kubernetes.io/warn: restricted}}}");
+        assertThat(
+                        in.quorum
+                                .run(
+                                        "create",
+                                        "job",
+                                        "plain",
+                                        "--image=plain",
+                                        "-n",
+                                        "production",
+                                        "--dry-run=server")
+                                .toString())
+                .contains("would violate PodSecurity");
+        in.quorum.ok("apply", "-f", "../deploy/hooks", "--dry-run=server", "--warnings-as-errors");
+    }
+
     private static void move(Kubectl from, Kubectl to, String target) {
         healthy(from, NAMESPACE, GROUP);
         condition(from, NAMESPACE, GROUP, "ReadyForFailover", "Ready:");

@@ -92,4 +92,9 @@ public record DefinitionPair(
     public boolean hasEqualDigests() {
         return !here.isAbsent() && here.equals(there) && !id.kind().isConfiguration();
     }
+
+    /** Whether the group's {@code include} asks for the object, and no VM needs it. */
+    boolean isIncluded() {
+        return vm.isEmpty();
+    }
 }

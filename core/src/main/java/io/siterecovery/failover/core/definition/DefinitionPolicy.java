@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  *
  * <p>Safety: resources are written only while the group has an active site and no failover is in
  * progress, only at the standby site, and never over an object with a newer fencing token. A VM's
- * power state is not synced.
+ * power state is not synced. Only {@link Step.Retain} and {@link Step.Renew} write at the active
+ * site.
  */
 public final class DefinitionPolicy {
 
@@ -82,6 +83,9 @@ public final class DefinitionPolicy {
          * Otherwise the deletion of its PersistentVolumeClaim would delete the data.
          */
         record Retain(ObjectNode patch) implements Step {}
+
+        /** Give the copy at the active site the certificate that was renewed in its original. */
+        record Renew(ObjectNode patch) implements Step {}
     }
 
     /** Instance types and preferences. Each version of KubeVirt brings its own. */
@@ -294,6 +298,12 @@ public final class DefinitionPolicy {
         boolean otherData = isAnotherVolume(id, wanted, form);
         Overwrite overwrite = new Overwrite(id.kind(), source, found);
         Verdict verdict = overwrite.verdict(observed);
+        if (verdict == Verdict.FOREIGN
+                && pair.isIncluded()
+                && new Overwrite(id.kind(), /* source= */ found, /* found= */ source)
+                        .isUneditedCopy()) {
+            return originalChanged(pair, source, found);
+        }
         if (verdict == Verdict.FOREIGN || otherData) {
             boolean unfit = otherData || lacksDisks(id, wanted, form) || unusable.isPresent();
             return new Step.Report(new SyncProblem.Conflict(id, differences, unfit));
@@ -328,6 +338,29 @@ public final class DefinitionPolicy {
         overwrite.annotate(metadata, wanted);
         Step.Update write = new Step.Update(patch, differences, !isVm);
         return verdict == Verdict.IF_UNUSED ? new Step.SyncIfUnused(write) : write;
+    }
+
+    /**
+     * A route's certificate is renewed only at the site of its original, wherever the group runs.
+     * Other edits of an original wait for the failback.
+     */
+    private Step originalChanged(DefinitionPair pair, JsonNode copy, JsonNode original) {
+        var back =
+                new DefinitionPolicy(
+                        new Direction(direction.to(), direction.from()),
+                        claim,
+                        correctsDrift,
+                        Adaptation.NONE,
+                        StandbyEdits.UNKNOWN);
+        if (Certificates.renews(original, copy)
+                && back.step(pair, Optional.of(original), Optional.of(copy), Optional.empty())
+                        instanceof Step.Update update) {
+            return new Step.Renew(update.patch());
+        }
+        String why =
+                "it was changed on %s, but the group runs on %s with the previous version. Make the same change there"
+                        .formatted(direction.to(), direction.from());
+        return new Step.Report(new SyncProblem.Drifted(pair.id(), List.of(why)));
     }
 
     /** The finding for an object that another tool at the other site changes back each time. */

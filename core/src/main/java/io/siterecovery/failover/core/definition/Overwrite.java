@@ -108,6 +108,16 @@ public record Overwrite(ResourceKind kind, JsonNode source, JsonNode found) {
                 : isOriginal();
     }
 
+    /** Whether the object is a copy that follows its source. */
+    public boolean isSyncedCopy() {
+        return isAdapted() && !isSiteSpecific();
+    }
+
+    /** Whether the object is a copy that nobody has edited since its last sync. */
+    public boolean isUneditedCopy() {
+        return isSyncedCopy() && sync().edited() == Edited.SOURCE_AT_MOST;
+    }
+
     boolean isCopy() {
         return Provenance.of(found, source).mayOverwrite();
     }

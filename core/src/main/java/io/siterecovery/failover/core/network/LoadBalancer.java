@@ -3,15 +3,35 @@ package io.siterecovery.failover.core.network;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.AddressRange;
+import io.siterecovery.model.definition.SiteAssigned;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The external address of a Service. */
 public record LoadBalancer(JsonNode service) {
-    /** The annotation that asks MetalLB for addresses. */
-    public static final String REQUEST = "metallb.io/loadBalancerIPs";
+    private static final String PREFIX = "metallb.io/";
 
-    private static final List<String> METALLB = List.of("metallb.io/", "metallb.universe.tf/");
+    /** The only prefix that MetalLB reads before 0.14.9. Later versions read both. */
+    private static final String OLD_PREFIX = "metallb.universe.tf/";
+
+    private static final List<String> METALLB = List.of(PREFIX, OLD_PREFIX);
+    private static final String REQUEST = "loadBalancerIPs";
+    private static final String POOL = "ip-allocated-from-pool";
+
+    /** The annotation with which the copy asks its site's MetalLB for this Service's addresses. */
+    public Map<String, String> requestFor(Optional<JsonNode> copy) {
+        // A copy whose request fails loses its pool, and must not change its prefix for that.
+        boolean isOld =
+                Stream.concat(Stream.of(service), copy.stream())
+                        .map(one -> one.at("/metadata/annotations"))
+                        .anyMatch(
+                                annotations ->
+                                        annotations.has(OLD_PREFIX + POOL)
+                                                || annotations.has(OLD_PREFIX + REQUEST));
+        return Map.of((isOld ? OLD_PREFIX : PREFIX) + REQUEST, String.join(",", addresses()));
+    }
 
     public boolean exists() {
         return service.at("/spec/type").asText().equals("LoadBalancer");
@@ -26,7 +46,7 @@ public record LoadBalancer(JsonNode service) {
     }
 
     public boolean isOfMetalLb() {
-        return !annotation("ip-allocated-from-pool").isEmpty();
+        return !annotation(POOL).isEmpty();
     }
 
     public boolean isShared() {
@@ -35,8 +55,10 @@ public record LoadBalancer(JsonNode service) {
 
     /** Whether the Service's owner has requested an address. MetalLB rejects a second request. */
     public boolean hasOwnRequest() {
-        return !requested().isEmpty()
-                && !AddedAnnotations.of(ResourceKind.SERVICE, service).containsKey(REQUEST);
+        return new SiteAssigned(service).ownersAddress().isPresent()
+                || (!annotation(REQUEST).isEmpty()
+                        && AddedAnnotations.of(ResourceKind.SERVICE, service).keySet().stream()
+                                .noneMatch(key -> key.endsWith(REQUEST)));
     }
 
     /** The requested addresses that the Service does not have. */
@@ -49,9 +71,7 @@ public record LoadBalancer(JsonNode service) {
 
     private List<String> requested() {
         return Stream.of(
-                        (annotation("loadBalancerIPs")
-                                        + ","
-                                        + service.at("/spec/loadBalancerIP").asText())
+                        (annotation(REQUEST) + "," + service.at("/spec/loadBalancerIP").asText())
                                 .split(",", -1))
                 .map(String::strip)
                 .filter(address -> !address.isEmpty())

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.DnsSuffixes;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
+import io.siterecovery.model.definition.SiteAssigned;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -37,6 +38,7 @@ public record NetworkAdaptation(
                     "external-dns.kubernetes.io/controller", "site-recovery");
 
     private static final String TEMPLATE = "/spec/template";
+    private static final String ADDRESS = "loadBalancerIP";
 
     /** Why the object must not be copied; empty if it may be. */
     public Optional<String> refusal(ResourceKind kind, JsonNode source) {
@@ -76,6 +78,11 @@ public record NetworkAdaptation(
         names(map, source).rewrite(kind, wanted);
         if (isCopy) {
             AddedAnnotations.add(kind, wanted, additions(kind, found));
+            // An address goes only from an original to its copy, so no site's choice ever comes
+            // back.
+            new SiteAssigned(source)
+                    .ownersAddress()
+                    .ifPresent(address -> wanted.withObject("/spec").put(ADDRESS, address));
         } else if (isVm && found.isPresent()) {
             keepSpelling(wanted, unmapped, found.get());
         }
@@ -137,6 +144,14 @@ public record NetworkAdaptation(
         if (!added.isEmpty()) {
             AddedAnnotations.add(kind, form, added);
             wanted.withObject("/metadata/annotations");
+        }
+        // Unless the copy's site assigned the address, it follows the original's, also when that is
+        // removed.
+        boolean follows =
+                wanted.path("spec").has(ADDRESS)
+                        || (!added.isEmpty() && new SiteAssigned(found).isAddressFromAuthor());
+        if (follows && found.path("spec").has(ADDRESS)) {
+            form.withObject("/spec").set(ADDRESS, found.path("spec").get(ADDRESS));
         }
     }
 

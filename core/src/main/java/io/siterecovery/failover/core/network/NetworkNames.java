@@ -22,7 +22,7 @@ public record NetworkNames(NetworkMap map, String namespace) {
      */
     public static final String OVN_ADDRESSES = "network.kubevirt.io/addresses";
 
-    private static final String MULTUS = "k8s.v1.cni.cncf.io/networks";
+    public static final String MULTUS = "k8s.v1.cni.cncf.io/networks";
     private static final String MULTUS_DEFAULT = "v1.multus-cni.io/default-network";
     private static final String POLICY_FOR = "k8s.v1.cni.cncf.io/policy-for";
 

@@ -67,7 +67,8 @@ public final class ObjectSummary {
                     .removeIf(
                             one ->
                                     kind.equals(ResourceKind.POD)
-                                            && !PodAddress.isInAnnotation(one.getKey()));
+                                            && !PodAddress.isInAnnotation(one.getKey())
+                                            && !one.getKey().equals(NetworkNames.MULTUS));
         }
         if (kind.equals(ResourceKind.ROUTE) && summary.at("/spec/tls") instanceof ObjectNode tls) {
             tls.retain("externalCertificate");

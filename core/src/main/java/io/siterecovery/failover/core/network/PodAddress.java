@@ -76,6 +76,7 @@ public record PodAddress(String annotation, String address, String subnet) {
     /** The addresses in annotations that request some. */
     public static List<String> requestedBy(Map<String, String> annotations) {
         return annotations.entrySet().stream()
+                .filter(one -> !one.getKey().endsWith(KUBE_OVN_SUBNET))
                 .flatMap(
                         one ->
                                 one.getKey().equals(NetworkNames.OVN_ADDRESSES)
@@ -105,13 +106,32 @@ public record PodAddress(String annotation, String address, String subnet) {
 
     /** Whether the site can assign this address. A VM that requests any other would not start. */
     public boolean isAssignableAt(SiteObjects site) {
-        return site.of(definedBy()).stream()
-                .map(
-                        object ->
-                                definedBy().equals(ResourceKind.NETWORK_ATTACHMENT)
-                                        ? primaryRanges(object)
-                                        : subnetRanges(object))
-                .flatMap(ranges -> Stream.of(ranges.split(",", -1)))
+        return site.of(definedBy()).stream().anyMatch(this::isIn);
+    }
+
+    /** The annotation that selects kube-ovn's Subnet. */
+    public String subnetAnnotation() {
+        return annotation.replace(KUBE_OVN_ADDRESS, KUBE_OVN_SUBNET);
+    }
+
+    /**
+     * Selects the site's Subnet with this address. Otherwise kube-ovn looks only in the Subnets of
+     * the pod's namespace.
+     */
+    public Map<String, String> subnetRequest(SiteObjects site) {
+        return site.of(ResourceKind.KUBE_OVN_SUBNET).stream()
+                .filter(this::isIn)
+                .findFirst()
+                .map(found -> Map.of(subnetAnnotation(), ObjectSummary.name(found)))
+                .orElse(Map.of());
+    }
+
+    private boolean isIn(JsonNode network) {
+        String ranges =
+                definedBy().equals(ResourceKind.NETWORK_ATTACHMENT)
+                        ? primaryRanges(network)
+                        : subnetRanges(network);
+        return Stream.of(ranges.split(",", -1))
                 .flatMap(range -> AddressRange.parse(range.strip()).stream())
                 .anyMatch(range -> range.contains(address));
     }

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.network;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.VmSelector;
 import java.util.List;
@@ -23,7 +24,7 @@ public record PodSelection(SiteObjects site, List<JsonNode> podLabels) {
     }
 
     /** The labels of the VM's template, and those that KubeVirt gives every launcher pod. */
-    private static JsonNode labelsOf(JsonNode vm) {
+    public static JsonNode labelsOf(JsonNode vm) {
         ObjectNode labels = JsonNodeFactory.instance.objectNode();
         if (vm.at("/spec/template/metadata/labels") instanceof ObjectNode own) {
             labels.setAll(own);
@@ -34,6 +35,11 @@ public record PodSelection(SiteObjects site, List<JsonNode> podLabels) {
                 .put("vm.kubevirt.io/name", vm.at("/spec/template/spec/hostname").asText(name));
     }
 
+    /** The labels of the pods of a {@code job}, {@code http} or {@code probe} hook. */
+    public static JsonNode labelsOfHook(String type) {
+        return JsonNodeFactory.instance.objectNode().put(ApiGroups.HOOK_LABEL, type);
+    }
+
     /** The objects of a kind that apply to at least one of the pods. */
     public List<JsonNode> all(ResourceKind kind) {
         return site.of(kind).stream().filter(object -> applies(kind, object)).toList();
@@ -41,8 +47,7 @@ public record PodSelection(SiteObjects site, List<JsonNode> podLabels) {
 
     public boolean applies(ResourceKind kind, JsonNode object) {
         if (POLICIES.contains(kind)) {
-            return podLabels.stream()
-                    .anyMatch(labels -> VmSelector.matches(object.at("/spec/podSelector"), labels));
+            return podLabels.stream().anyMatch(new NetworkPolicy(object)::selects);
         }
         if (kind.equals(ResourceKind.SERVICE)) {
             JsonNode selector = object.at("/spec/selector");

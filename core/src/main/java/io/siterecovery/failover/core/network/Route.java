@@ -37,15 +37,6 @@ public record Route(ResourceKind kind, JsonNode object) {
                 .toList();
     }
 
-    public List<String> tlsSecrets() {
-        JsonNode tls = object.at("/spec/tls");
-        List<String> names =
-                kind.equals(ResourceKind.INGRESS)
-                        ? tls.findValuesAsText("secretName")
-                        : List.of(tls.at("/externalCertificate/name").asText());
-        return names.stream().filter(name -> !name.isEmpty()).toList();
-    }
-
     /**
      * Why the route may not be copied: at the other site it could receive traffic for someone
      * else's names.

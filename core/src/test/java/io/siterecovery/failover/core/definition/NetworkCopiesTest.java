@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the copies of VMs, Services and routes differ, and that their originals never do. */
 class NetworkCopiesTest extends DefinitionScene {
@@ -97,6 +98,46 @@ class NetworkCopiesTest extends DefinitionScene {
 
         assertThat(copy.path("spec"))
                 .isEqualTo(yaml("{type: ClusterIP, ports: [{nodePort: 30080}]}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "labels: {implementation: kube-vip}, annotations: {kube-vip.io/loadbalancerIPs: ADDRESS, kube-vip.io/vipHost: node-ADDRESS}",
+                "annotations: {example.com/vip: ADDRESS}, managedFields: [{manager: lb, subresource: status}, {manager: lb, fieldsV1: {'f:metadata': {'f:annotations': {'f:example.com/vip': {}}}, 'f:spec': {'f:loadBalancerIP': {}}}}]"
+            })
+    void what_a_controller_assigned_stays_at_its_site(String metadata)
+            throws JsonProcessingException {
+        String service =
+                "{metadata: {name: web, namespace: shop, uid: u1, %s}, spec: {type: LoadBalancer, loadBalancerIP: ADDRESS}}"
+                        .formatted(metadata);
+        String original = service.replace("ADDRESS", "192.0.2.40");
+        assertThat(created(ResourceKind.SERVICE, original).toString())
+                .doesNotContain("192.0.2.40", "kube-vip");
+
+        ObjectNode copy = copy(service.replace("ADDRESS", "198.51.100.7"));
+        assertThat(step(mending, ResourceKind.SERVICE, copy.toString(), yaml(original)))
+                .isInstanceOf(Step.Nothing.class);
+        assertThat(step(mending, ResourceKind.SERVICE, original, copy).toString())
+                .doesNotContain("loadBalancerIP", "vip");
+    }
+
+    @Test
+    void an_address_that_the_user_chose_goes_only_to_the_copy() throws JsonProcessingException {
+        String original =
+                "{metadata: {name: web, namespace: shop, uid: u1}, spec: {loadBalancerIP: 192.0.2.40}}";
+        ObjectNode copy =
+                copy(
+                        ((Step.Create) step(mending, ResourceKind.SERVICE, original, null))
+                                .copy()
+                                .toString());
+        assertThat(copy.at("/spec/loadBalancerIP").asText()).isEqualTo("192.0.2.40");
+        assertThat(step(mending, ResourceKind.SERVICE, original, copy))
+                .isInstanceOf(Step.Nothing.class);
+
+        copy.withObject("/spec").put("loadBalancerIP", "198.51.100.7");
+        assertThat(step(mending, ResourceKind.SERVICE, copy.toString(), yaml(original)))
+                .isInstanceOf(Step.Nothing.class);
     }
 
     @Test

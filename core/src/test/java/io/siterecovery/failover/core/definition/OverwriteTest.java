@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
+import io.siterecovery.failover.core.plan.PrivateCa;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Users edit an original at home and its copy at DR, and the sync runs in either direction. */
 class OverwriteTest extends DefinitionScene {
@@ -173,6 +179,43 @@ class OverwriteTest extends DefinitionScene {
 
             assertThat(sync(home, dr)).isEmpty();
             assertThat(value(dr)).isEqualTo("rotated");
+        }
+
+        @Test
+        @Tag("thorough")
+        void a_routes_certificate_follows_its_original_only_when_it_is_renewed(@TempDir Path folder)
+                throws Exception {
+            PrivateCa ca = new PrivateCa(folder);
+            String first = ca.root("first", 1);
+            certify(first);
+            sync(home, dr);
+            for (int days : new int[] {2, 3}) {
+                sync(dr, home);
+                certify(ca.root("renewed", days));
+                assertThat(ofRoute(reporting)).isInstanceOf(Step.Report.class);
+                merge(dr, ((Step.Renew) ofRoute(mending)).patch());
+                assertThat(dr.path("data")).isEqualTo(home.path("data"));
+            }
+
+            certify(first);
+            assertThat(ofRoute(mending).toString()).contains("with the previous version");
+        }
+
+        private void certify(String pem) {
+            home.withObject("/data")
+                    .put(
+                            "tls.crt",
+                            Base64.getEncoder()
+                                    .encodeToString(pem.getBytes(StandardCharsets.UTF_8)));
+        }
+
+        private Step ofRoute(DefinitionPolicy policy) {
+            DefinitionPair ofVm = pair(kind);
+            return policy.step(
+                    new DefinitionPair(ofVm.id(), "", true, ofVm.here(), ofVm.there()),
+                    Optional.of(dr),
+                    Optional.of(home),
+                    Optional.empty());
         }
 
         @Test

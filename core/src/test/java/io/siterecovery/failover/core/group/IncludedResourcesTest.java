@@ -142,6 +142,69 @@ class IncludedResourcesTest extends NetworkScene {
                 .isEmpty();
     }
 
+    @Test
+    void what_a_route_refers_to_is_copied_or_named() {
+        put(SOURCE, ResourceKind.SERVICE, SERVICE);
+        put(
+                SOURCE,
+                ResourceKind.SERVICE,
+                "{metadata: {name: errors}, spec: {selector: {app: errors}}}");
+        put(
+                SOURCE,
+                ResourceKind.INGRESS,
+                """
+    metadata:
+      name: web
+      namespace: production
+      annotations:
+        nginx.ingress.kubernetes.io/auth-secret: users
+        nginx.ingress.kubernetes.io/auth-secret-type: auth-file
+        nginx.ingress.kubernetes.io/auth-tls-secret: production/clients
+        nginx.ingress.kubernetes.io/proxy-ssl-secret: bank/key
+        nginx.ingress.kubernetes.io/custom-headers: production/headers
+        nginx.ingress.kubernetes.io/default-backend: errors
+        konghq.com/plugins: limit
+    spec:
+      tls: [{secretName: tls}]
+      rules: [{host: shop.apps.example.com, http: {paths: [{backend: {service: {name: web}}}]}}]
+    """);
+        put(
+                SOURCE,
+                ResourceKind.HTTP_ROUTE,
+                "{metadata: {name: web, namespace: production}, spec: {hostnames: [shop.apps.example.com], rules: [{backendRefs: [{name: web}], filters: [{extensionRef: {kind: Middleware, name: login}}]}]}}");
+
+        assertThat(included().toSync())
+                .map(ObjectRef::toString)
+                .containsExactly(
+                        "Service web",
+                        "Secret tls",
+                        "Secret users",
+                        "Secret clients",
+                        "ConfigMap headers",
+                        "Ingress web",
+                        "HTTPRoute web");
+        assertThat(included().findings())
+                .singleElement()
+                .asString()
+                .contains("forwards to Service errors");
+        assertThat(included().remarks().toString())
+                .contains("Secret bank/key", "konghq.com/plugins", "Middleware production/login");
+    }
+
+    @Test
+    void a_copied_service_that_selects_another_workload_is_reported() {
+        put(SOURCE, ResourceKind.SERVICE, SERVICE);
+        put(
+                TARGET,
+                ResourceKind.SERVICE,
+                SERVICE.replace(
+                        "name: web",
+                        "name: web, annotations: {siterecovery.trilio.io/copy-of: o}"));
+        put(TARGET, ResourceKind.POD, "{metadata: {name: staging, labels: {app: web}}}");
+        assertThat(included().remarks())
+                .containsExactly("the copy of Service web on cluster2 also selects pod staging");
+    }
+
     private Stream<String> unused(Set<String> fenced, Set<ObjectRef> included) {
         return new UnusedCopies("production", observe().network().at(TARGET), fenced)
                 .besides(included, Set.of(ResourceKind.SERVICE)).keySet().stream()

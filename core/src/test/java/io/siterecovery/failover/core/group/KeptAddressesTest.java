@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.reachability.KeptAddresses;
+import io.siterecovery.failover.core.network.PodAddress;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -66,7 +67,12 @@ class KeptAddressesTest extends NetworkScene {
                 "{metadata: {name: lan2}, spec: {provider: lan2.production.ovn, cidrBlock: 10.2.0.0/24}}");
 
         assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm"))
-                .contains(Map.of(there, "10.2.0.7"));
+                .contains(
+                        Map.of(
+                                there,
+                                "10.2.0.7",
+                                "lan2.production.ovn.kubernetes.io/logical_switch",
+                                "lan2"));
 
         pod(TARGET, "stranger", there + ": 10.2.0.7");
 
@@ -110,6 +116,37 @@ class KeptAddressesTest extends NetworkScene {
         put(SOURCE, ResourceKind.SERVICE, BALANCED.formatted(annotations));
 
         assertThat(requests(ResourceKind.SERVICE, "web")).contains(Map.of());
+    }
+
+    @Test
+    void a_subnet_that_the_user_chose_is_not_requested_again_and_is_no_address() {
+        String subnet = "ovn.kubernetes.io/logical_switch";
+        pod(SOURCE, "vm", "ovn.kubernetes.io/ip_address: 10.1.0.7, " + subnet + ": shop");
+        put(
+                TARGET,
+                ResourceKind.KUBE_OVN_SUBNET,
+                "{metadata: {name: shop}, spec: {cidrBlock: 10.1.0.0/24}}");
+        Map<String, String> requests = requests(ResourceKind.VIRTUAL_MACHINE, "vm").orElseThrow();
+        assertThat(requests).containsEntry(subnet, "shop");
+        assertThat(PodAddress.requestedBy(requests)).containsExactly("10.1.0.7");
+
+        vm(SOURCE, "{metadata: {annotations: {%s: shop}}}".formatted(subnet));
+        assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm").orElseThrow())
+                .doesNotContainKey(subnet);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_older_metallb_at_either_site_gets_the_prefix_that_it_reads(boolean atSource) {
+        String old = "metallb.universe.tf/ip-allocated-from-pool: public";
+        put(SOURCE, ResourceKind.SERVICE, BALANCED.formatted(atSource ? old : POOL));
+        put(
+                TARGET,
+                ResourceKind.SERVICE,
+                BALANCED.formatted(
+                        (atSource ? POOL : old) + ", siterecovery.trilio.io/copy-of: o"));
+        assertThat(requests(ResourceKind.SERVICE, "web"))
+                .contains(Map.of("metallb.universe.tf/loadBalancerIPs", "192.0.2.10"));
     }
 
     private void pod(ClusterId site, String vm, String annotations) {

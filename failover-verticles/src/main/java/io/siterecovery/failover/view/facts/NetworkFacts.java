@@ -1,10 +1,12 @@
 package io.siterecovery.failover.view.facts;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.model.Selection;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.NetworkObservation;
+import io.siterecovery.failover.core.network.RouteNeeds;
 import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +102,19 @@ public final class NetworkFacts {
     private Watched watched(ClusterId site, ResourceKind kind, String namespace) {
         return places.computeIfAbsent(new Place(site, namespace), _ -> new HashMap<>())
                 .computeIfAbsent(kind, _ -> new Watched());
+    }
+
+    /** Whether a watched route or Service at either site refers to this object. */
+    boolean isNeeded(FactKey key) {
+        return Stream.of(ResourceKind.SECRET, ResourceKind.CONFIG_MAP)
+                .filter(kind -> kind.qualified().equals(key.kind()))
+                .anyMatch(kind -> isNeeded(key.namespace(), new RouteNeeds.Need(kind, key.name())));
+    }
+
+    private boolean isNeeded(String namespace, RouteNeeds.Need need) {
+        return places.keySet().stream()
+                .filter(place -> place.namespace().equals(namespace))
+                .anyMatch(place -> RouteNeeds.isNeededAt(at(place.site(), namespace), need));
     }
 
     /** Reports that objects which concern the group have changed. */

@@ -162,6 +162,9 @@ public final class TenantView {
         ChangeDetector.resized(key, before, fact)
                 .filter(edit -> !edit.equals(from))
                 .ifPresent(changed);
+        if (network.isNeeded(key)) {
+            changed.accept(new Change.Namespace(key.namespace()));
+        }
     }
 
     /** Stores an object from an API response, unless its deletion was reported in the meantime. */

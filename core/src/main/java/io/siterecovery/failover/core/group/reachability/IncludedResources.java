@@ -11,11 +11,14 @@ import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.ObjectSummary;
 import io.siterecovery.failover.core.network.PodSelection;
 import io.siterecovery.failover.core.network.Route;
+import io.siterecovery.failover.core.network.RouteNeeds;
 import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +40,7 @@ public final class IncludedResources {
     private final SiteObjects source;
     private final SiteObjects target;
     private final PodSelection members;
+    private final Map<ResourceKind, PolicyCopies> policies = new HashMap<>();
 
     public IncludedResources(GroupObservation observed, ClusterId from) {
         this.observed = observed;
@@ -66,8 +70,30 @@ public final class IncludedResources {
     /** The objects that the group includes, whether or not they can be synced. */
     public List<ObjectRef> chosen() {
         return features.syncedKinds().stream()
-                .flatMap(kind -> chosen(kind).map(object -> id(kind, ObjectSummary.name(object))))
+                .flatMap(
+                        kind ->
+                                ids(
+                                        kind,
+                                        PodSelection.POLICIES.contains(kind)
+                                                ? policies(kind).all()
+                                                : chosen(kind)))
                 .toList();
+    }
+
+    private Stream<ObjectRef> ids(ResourceKind kind, Stream<JsonNode> objects) {
+        return objects.map(object -> id(kind, ObjectSummary.name(object)));
+    }
+
+    private PolicyCopies policies(ResourceKind kind) {
+        return policies.computeIfAbsent(
+                kind,
+                _ ->
+                        new PolicyCopies(
+                                kind, chosen(kind).toList(), source, target, to, neighbors()));
+    }
+
+    private List<Neighbor> neighbors() {
+        return Neighbor.of(source, target, memberNames().collect(Collectors.toSet()));
     }
 
     private Stream<JsonNode> chosen(ResourceKind kind) {
@@ -106,31 +132,50 @@ public final class IncludedResources {
         return isUsed && observed.networksFrom(from).entry(namespace, name).isEmpty();
     }
 
-    /** The objects that can be compared now, and the TLS Secrets of the routes among them. */
+    /** The objects that can be compared now, and the Secrets and ConfigMaps that they need. */
     public List<ObjectRef> toSync() {
-        List<ObjectRef> all = new ArrayList<>();
-        for (ResourceKind kind : features.syncedKinds()) {
-            if (source.of(kind).isKnown() && target.of(kind).state() == Listing.State.LISTED) {
-                chosen(kind)
-                        .forEach(
-                                object -> {
-                                    Route route = new Route(kind, object);
-                                    if (Route.KINDS.contains(kind)
-                                            && route.refusal(observed.network().domains())
-                                                    .isEmpty()) {
-                                        route.tlsSecrets()
-                                                .forEach(
-                                                        secret ->
-                                                                all.add(
-                                                                        id(
-                                                                                ResourceKind.SECRET,
-                                                                                secret)));
-                                    }
-                                    all.add(id(kind, ObjectSummary.name(object)));
-                                });
-            }
-        }
-        return all;
+        return features.syncedKinds().stream()
+                .filter(this::isComparable)
+                .flatMap(
+                        kind ->
+                                PodSelection.POLICIES.contains(kind)
+                                        ? ids(kind, policies(kind).toSync())
+                                        : chosen(kind).flatMap(object -> withNeeds(kind, object)))
+                .toList();
+    }
+
+    private boolean isComparable(ResourceKind kind) {
+        return source.of(kind).isKnown() && target.of(kind).state() == Listing.State.LISTED;
+    }
+
+    private Stream<ObjectRef> withNeeds(ResourceKind kind, JsonNode object) {
+        return Stream.concat(
+                needs(kind, object).stream()
+                        .flatMap(needs -> needs.copied().stream())
+                        .map(need -> id(need.kind(), need.name())),
+                ids(kind, Stream.of(object)));
+    }
+
+    /** Ingress controllers also read the annotations of Services. A refused route needs nothing. */
+    private Optional<RouteNeeds> needs(ResourceKind kind, JsonNode object) {
+        boolean isRefused =
+                Route.KINDS.contains(kind)
+                        && new Route(kind, object)
+                                .refusal(observed.network().domains())
+                                .isPresent();
+        return features.routes() && !isRefused
+                ? Optional.of(new RouteNeeds(kind, object))
+                : Optional.empty();
+    }
+
+    /** What may be created now, so that no policy of a member stays absent. */
+    public List<ObjectRef> policiesToCreate() {
+        return absentPolicies().stream()
+                .map(ObjectRef::kind)
+                .distinct()
+                .flatMap(kind -> ids(kind, policies(kind).toSync()))
+                .filter(id -> target.of(id.kind()).get(id.name()).isEmpty())
+                .toList();
     }
 
     /** Whether no watch is still starting. */
@@ -223,8 +268,56 @@ public final class IncludedResources {
             chosen(kind)
                     .map(ObjectSummary::name)
                     .forEach(name -> problem(kind, name).ifPresent(findings::add));
+            if (isListed() && isComparable(kind)) {
+                findings.addAll(
+                        PodSelection.POLICIES.contains(kind)
+                                ? withheld(kind)
+                                : absentBackends(kind));
+            }
         }
         return findings;
+    }
+
+    private List<SyncProblem> withheld(ResourceKind kind) {
+        PolicyCopies copies = policies(kind);
+        List<SyncProblem> findings = new ArrayList<>();
+        for (JsonNode policy : copies.all().toList()) {
+            ObjectRef id = id(kind, ObjectSummary.name(policy));
+            copies.obstacle(policy)
+                    .map(why -> "is not synced: " + why)
+                    .ifPresent(
+                            why ->
+                                    findings.add(
+                                            new SyncProblem.Missing(
+                                                    id, why, copies.isMissing(policy))));
+        }
+        return findings;
+    }
+
+    private List<SyncProblem> absentBackends(ResourceKind kind) {
+        List<SyncProblem> findings = new ArrayList<>();
+        for (JsonNode route : chosen(kind).toList()) {
+            ObjectRef id = id(kind, ObjectSummary.name(route));
+            needs(kind, route).stream()
+                    .flatMap(needs -> needs.services().stream())
+                    .filter(this::staysAbsent)
+                    .map(
+                            name ->
+                                    "forwards to Service %s, which the group does not include. Create it on %s"
+                                            .formatted(name, to))
+                    .forEach(why -> findings.add(new SyncProblem.Missing(id, why, false)));
+        }
+        return findings;
+    }
+
+    private boolean staysAbsent(String service) {
+        ResourceKind kind = ResourceKind.SERVICE;
+        return target.of(kind).isKnown()
+                && target.of(kind).get(service).isEmpty()
+                && source.of(kind)
+                        .get(service)
+                        .filter(found -> !(features.services() && members.applies(kind, found)))
+                        .isPresent();
     }
 
     private Optional<SyncProblem> problem(ResourceKind kind, String name) {
@@ -306,7 +399,43 @@ public final class IncludedResources {
                                                                                     cidr,
                                                                                     to))));
         }
+        List<Neighbor> neighbors = features.syncedKinds().isEmpty() ? List.of() : neighbors();
+        for (ResourceKind kind : features.syncedKinds()) {
+            for (JsonNode object : chosen(kind).toList()) {
+                ObjectRef id = id(kind, ObjectSummary.name(object));
+                needs(kind, object)
+                        .map(RouteNeeds::manual)
+                        .filter(needs -> !needs.isEmpty())
+                        .map(
+                                needs ->
+                                        "%s needs objects that are not synced. Check that %s has %s"
+                                                .formatted(id, to, names(needs.stream())))
+                        .ifPresent(remarks::add);
+                sideEffect(id, neighbors).ifPresent(remarks::add);
+            }
+        }
         return remarks;
+    }
+
+    private Optional<String> sideEffect(ObjectRef id, List<Neighbor> neighbors) {
+        return target.of(id.kind())
+                .get(id.name())
+                .filter(ObjectSummary::isCopy)
+                .map(
+                        copy ->
+                                names(
+                                        neighbors.stream()
+                                                .filter(
+                                                        neighbor ->
+                                                                neighbor.isSelectedBy(
+                                                                        id.kind(), copy))
+                                                .map(Neighbor::name)))
+                .filter(names -> !names.isEmpty())
+                .map(names -> "the copy of %s on %s also selects %s".formatted(id, to, names));
+    }
+
+    private static String names(Stream<String> all) {
+        return all.distinct().limit(MAX_NAMES).collect(Collectors.joining(", "));
     }
 
     /**
@@ -325,7 +454,7 @@ public final class IncludedResources {
                 .findFirst();
     }
 
-    private static boolean isDeleting(JsonNode object) {
+    static boolean isDeleting(JsonNode object) {
         return object.path("metadata").has("deletionTimestamp");
     }
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -146,6 +147,8 @@ public final class KeptAddresses {
         ObjectRef id = id(ResourceKind.VIRTUAL_MACHINE, vm);
         NetworkNames names = new NetworkNames(observed.networksFrom(from), id.namespace());
         Set<String> ours = AddedAnnotations.of(ResourceKind.VIRTUAL_MACHINE, vm).keySet();
+        Predicate<String> own =
+                key -> vm.at("/spec/template/metadata/annotations").has(key) && !ours.contains(key);
         Map<String, String> annotations = new TreeMap<>();
         addresses.stream()
                 .collect(
@@ -161,9 +164,7 @@ public final class KeptAddresses {
                                     mapped.stream()
                                             .flatMap(address -> obstacle(address, taken).stream())
                                             .findFirst();
-                            boolean isUsers =
-                                    vm.at("/spec/template/metadata/annotations").has(key)
-                                            && !ours.contains(key);
+                            boolean isUsers = own.test(key);
                             obstacle.ifPresent(
                                     why ->
                                             findings.add(
@@ -174,6 +175,10 @@ public final class KeptAddresses {
                                                                             : "would get a new address: ")
                                                                     + why,
                                                             false)));
+                            if (obstacle.isEmpty()
+                                    && !own.test(onNetwork.getFirst().subnetAnnotation())) {
+                                annotations.putAll(mapped.getFirst().subnetRequest(target));
+                            }
                             if (obstacle.isEmpty() && !isUsers) {
                                 value(vm, mapped)
                                         .ifPresent(
@@ -265,7 +270,7 @@ public final class KeptAddresses {
                     id,
                     refusal.isPresent()
                             ? Map.of()
-                            : Map.of(LoadBalancer.REQUEST, String.join(",", balancer.addresses())));
+                            : balancer.requestFor(target.of(ResourceKind.SERVICE).get(id.name())));
         }
     }
 

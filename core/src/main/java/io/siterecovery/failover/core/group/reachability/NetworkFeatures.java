@@ -114,6 +114,9 @@ public record NetworkFeatures(
         if (services || routes) {
             kinds.addAll(List.of(ResourceKind.SERVICE, ResourceKind.ENDPOINT_SLICE));
         }
+        if (policies || services) {
+            kinds.add(ResourceKind.POD);
+        }
         if (keepsAddresses) {
             kinds.addAll(
                     List.of(

@@ -6,15 +6,14 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.network.ObjectSummary;
 import io.siterecovery.failover.core.network.PodSelection;
-import io.siterecovery.failover.core.network.Route;
+import io.siterecovery.failover.core.network.RouteNeeds;
 import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Finds the copies of Services, routes and policies at one site of a namespace that no group
@@ -59,27 +58,20 @@ public record UnusedCopies(String namespace, SiteObjects site, Set<String> fence
                 .applies(kind, object);
     }
 
-    /** The TLS Secrets of a route that no other route at this site uses. */
-    public List<String> secretsOnlyOf(ObjectRef id, JsonNode route) {
-        Set<String> others =
-                Route.KINDS.stream()
-                        .flatMap(
-                                kind ->
-                                        site.of(kind).stream()
-                                                .filter(
-                                                        other ->
-                                                                !(kind.equals(id.kind())
-                                                                        && ObjectSummary.name(other)
-                                                                                .equals(id.name())))
-                                                .flatMap(
-                                                        other ->
-                                                                new Route(kind, other)
-                                                                        .tlsSecrets().stream()))
-                        .collect(Collectors.toSet());
-        return Route.KINDS.contains(id.kind())
-                ? new Route(id.kind(), route)
-                        .tlsSecrets().stream().filter(secret -> !others.contains(secret)).toList()
-                : List.of();
+    /** The Secrets and ConfigMaps of a route or Service that no other one at this site uses. */
+    public Set<RouteNeeds.Need> neededOnlyBy(ObjectRef id, JsonNode object) {
+        Set<RouteNeeds.Need> needs =
+                new LinkedHashSet<>(new RouteNeeds(id.kind(), object).copied());
+        for (ResourceKind kind : ResourceKind.NETWORKING) {
+            site.of(kind).stream()
+                    .filter(
+                            other ->
+                                    !id.equals(
+                                            new ObjectRef(
+                                                    kind, namespace, ObjectSummary.name(other))))
+                    .forEach(other -> needs.removeAll(new RouteNeeds(kind, other).copied()));
+        }
+        return needs;
     }
 
     /** A copy that is marked as site-specific has a user's content. */

@@ -1,0 +1,36 @@
+package io.siterecovery.failover.core.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.Comparator;
+
+/** Compares the certificates in TLS Secrets. */
+final class Certificates {
+    /**
+     * Whether a Secret has a later certificate than the other. One that was restored from a backup
+     * has an earlier one, which must not replace the one in use.
+     */
+    static boolean renews(JsonNode secret, JsonNode other) {
+        try {
+            return Comparator.comparing(X509Certificate::getNotBefore)
+                            .thenComparing(X509Certificate::getNotAfter)
+                            .compare(read(secret), read(other))
+                    > 0;
+        } catch (CertificateException | IllegalArgumentException noCertificate) {
+            return false;
+        }
+    }
+
+    private static X509Certificate read(JsonNode secret) throws CertificateException {
+        byte[] pem = Base64.getDecoder().decode(secret.at("/data/tls.crt").asText());
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(pem));
+    }
+
+    private Certificates() {}
+}

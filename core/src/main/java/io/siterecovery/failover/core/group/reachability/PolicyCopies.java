@@ -1,0 +1,185 @@
+package io.siterecovery.failover.core.group.reachability;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.failover.core.definition.Overwrite;
+import io.siterecovery.failover.core.deletion.Provenance;
+import io.siterecovery.failover.core.network.NetworkPolicy;
+import io.siterecovery.failover.core.network.ObjectSummary;
+import io.siterecovery.failover.core.network.PodSelection;
+import io.siterecovery.failover.core.network.SiteObjects;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.model.ResourceKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides which policies of one kind a group copies. Policies add up, so a default-deny that is
+ * copied without the policies that allow traffic would cut off the other workloads of the
+ * namespace.
+ *
+ * <p>Safety: another VM that a copy selects gets all of its policies, which are called companions
+ * here. A workload that the active site does not have is never isolated by a copy.
+ */
+final class PolicyCopies {
+    private final ResourceKind kind;
+    private final SiteObjects target;
+    private final ClusterId to;
+    private final List<Neighbor> neighbors;
+    private final List<JsonNode> own;
+    private final List<JsonNode> companions;
+
+    /**
+     * @param own the policies that select a member
+     */
+    PolicyCopies(
+            ResourceKind kind,
+            List<JsonNode> own,
+            SiteObjects source,
+            SiteObjects target,
+            ClusterId to,
+            List<Neighbor> neighbors) {
+        this.kind = kind;
+        this.own = own;
+        this.target = target;
+        this.to = to;
+        this.neighbors = neighbors;
+        this.companions = own.isEmpty() ? List.of() : companions(kind, own, source);
+    }
+
+    /**
+     * VMs count wherever they run now, because they may fail over when nothing can be copied any
+     * more. A copy is no companion: its original may have been deleted on purpose.
+     */
+    private static List<JsonNode> companions(
+            ResourceKind kind, List<JsonNode> own, SiteObjects source) {
+        List<JsonNode> pods = new ArrayList<>();
+        source.of(ResourceKind.VIRTUAL_MACHINE).stream()
+                .map(PodSelection::labelsOf)
+                .forEach(pods::add);
+        Stream.of("job", "http", "probe").map(PodSelection::labelsOfHook).forEach(pods::add);
+        List<JsonNode> rest = new ArrayList<>(source.of(kind).objects().values());
+        rest.removeIf(
+                policy ->
+                        own.contains(policy)
+                                || ObjectSummary.isCopy(policy)
+                                || IncludedResources.isDeleting(policy));
+        List<JsonNode> all = new ArrayList<>();
+        for (List<JsonNode> added = own; !added.isEmpty() && !rest.isEmpty(); ) {
+            List<NetworkPolicy> policies = added.stream().map(NetworkPolicy::new).toList();
+            List<JsonNode> selected =
+                    take(pods, pod -> policies.stream().anyMatch(policy -> policy.selects(pod)));
+            added =
+                    take(
+                            rest,
+                            policy ->
+                                    selected.stream().anyMatch(new NetworkPolicy(policy)::selects));
+            all.addAll(added);
+        }
+        return all;
+    }
+
+    private static List<JsonNode> take(List<JsonNode> from, Predicate<JsonNode> which) {
+        List<JsonNode> taken = new ArrayList<>();
+        from.removeIf(one -> which.test(one) && taken.add(one));
+        return taken;
+    }
+
+    Stream<JsonNode> all() {
+        return Stream.concat(companions.stream(), own.stream());
+    }
+
+    /** The policies that may be compared and written now. */
+    Stream<JsonNode> toSync() {
+        return Stream.concat(companions.stream().filter(this::isDue), own.stream())
+                .filter(policy -> obstacle(policy).isEmpty());
+    }
+
+    /** A companion's VM may run at the other site, where an edit of its policy is no drift. */
+    private boolean isDue(JsonNode companion) {
+        return copyOf(companion)
+                .map(
+                        copy ->
+                                (differ(companion, copy)
+                                                || Provenance.of(copy, companion)
+                                                        == Provenance.UNSEALED)
+                                        && new Overwrite(kind, companion, copy).isUneditedCopy())
+                .orElse(true);
+    }
+
+    /** Whether a member would run without this policy at the other site. */
+    boolean isMissing(JsonNode policy) {
+        return own.contains(policy) && copyOf(policy).isEmpty();
+    }
+
+    /** Why the policy must not be written to the other site now. */
+    Optional<String> obstacle(JsonNode policy) {
+        if (copyOf(policy)
+                .filter(
+                        copy ->
+                                !differ(policy, copy)
+                                        || !new Overwrite(kind, policy, copy).isSyncedCopy())
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return Stream.of(ResourceKind.POD, ResourceKind.VIRTUAL_MACHINE)
+                .flatMap(needed -> target.of(needed).problem(needed, to).stream())
+                .findFirst()
+                .or(
+                        () ->
+                                neighbors.stream()
+                                        .filter(neighbor -> wouldIsolate(policy, neighbor))
+                                        .flatMap(neighbor -> harm(policy, neighbor).stream())
+                                        .findFirst());
+    }
+
+    private Optional<String> harm(JsonNode policy, Neighbor neighbor) {
+        if (!neighbor.isAtSource()) {
+            return Optional.of(
+                    "it would cut off %s on %s. Give that workload a policy with the same policyTypes there, or create this policy there yourself"
+                            .formatted(neighbor.name(), to));
+        }
+        return companions.stream()
+                .filter(
+                        companion ->
+                                own.contains(policy)
+                                        && copyOf(companion).isEmpty()
+                                        && neighbor.isSelectedBy(kind, companion))
+                .findFirst()
+                .map(
+                        companion ->
+                                "%s on %s needs %s first"
+                                        .formatted(
+                                                neighbor.name(),
+                                                to,
+                                                ObjectSummary.name(companion)));
+    }
+
+    private boolean wouldIsolate(JsonNode policy, Neighbor neighbor) {
+        return neighbor.isSelectedBy(kind, policy)
+                && Stream.of(NetworkPolicy.INGRESS, NetworkPolicy.EGRESS)
+                        .filter(
+                                direction ->
+                                        new NetworkPolicy(policy)
+                                                .isolates(neighbor.labels(), direction))
+                        .anyMatch(
+                                direction ->
+                                        target.of(kind).stream()
+                                                .noneMatch(
+                                                        there ->
+                                                                new NetworkPolicy(there)
+                                                                        .isolates(
+                                                                                neighbor.labels(),
+                                                                                direction)));
+    }
+
+    private Optional<JsonNode> copyOf(JsonNode policy) {
+        return target.of(kind).get(ObjectSummary.name(policy));
+    }
+
+    private static boolean differ(JsonNode policy, JsonNode copy) {
+        return !policy.path("spec").equals(copy.path("spec"));
+    }
+}

@@ -1,0 +1,113 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
+import io.siterecovery.failover.core.group.reachability.IncludedResources;
+import io.siterecovery.failover.core.network.Listing;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.model.ResourceKind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A group's default-deny also selects the other workloads of its namespace. */
+class SharedPoliciesTest extends NetworkScene {
+    private static final ResourceKind POLICY = ResourceKind.NETWORK_POLICY;
+    private static final String DENY =
+            "{metadata: {name: deny}, spec: {podSelector: {}, policyTypes: [Ingress, Egress]}}";
+    private static final String ALLOW =
+            "{metadata: {name: %s}, spec: {podSelector: {matchLabels: {%s}}, ingress: [{}], egress: [{}]}}";
+    private static final String OFFICE = ALLOW.formatted("office", "app: office");
+
+    SharedPoliciesTest() {
+        features = "include: [NetworkPolicies]";
+        for (ClusterId site : List.of(SOURCE, TARGET)) {
+            put(
+                    site,
+                    ResourceKind.VIRTUAL_MACHINE,
+                    "{metadata: {name: office}, spec: {template: {metadata: {labels: {app: office}}}}}");
+        }
+        put(SOURCE, POLICY, DENY);
+        put(SOURCE, POLICY, OFFICE);
+        put(SOURCE, POLICY, ALLOW.formatted("unrelated", "app: other"));
+    }
+
+    @Test
+    void vms_and_hooks_that_may_come_later_get_their_policies() {
+        put(SOURCE, POLICY, ALLOW.formatted("hooks", "siterecovery.trilio.io/hook: probe"));
+        assertThat(synced()).containsExactly("hooks", "office", "deny");
+        assertThat(included().chosen()).hasSize(3);
+        assertThat(included().absentPolicies()).map(ObjectRef::name).containsExactly("deny");
+    }
+
+    @Test
+    void a_policy_for_members_alone_takes_no_other_along() {
+        put(SOURCE, POLICY, ALLOW.formatted("deny", "app: web"));
+        assertThat(synced()).containsExactly("deny");
+    }
+
+    @Test
+    void a_vm_that_runs_at_the_other_site_gets_its_policies_first() {
+        put(
+                TARGET,
+                ResourceKind.POD,
+                "{metadata: {name: launcher, ownerReferences: [{kind: VirtualMachineInstance, name: office}]}}");
+        assertThat(synced()).containsExactly("office");
+
+        put(TARGET, POLICY, OFFICE);
+        assertThat(synced()).containsExactly("deny");
+    }
+
+    @Test
+    void a_workload_that_only_the_other_site_has_is_not_cut_off() {
+        put(TARGET, ResourceKind.POD, "{metadata: {name: wiki, labels: {app: wiki}}}");
+        assertThat(synced()).doesNotContain("deny");
+        assertThat(included().findings())
+                .singleElement()
+                .matches(finding -> finding.prevents())
+                .asString()
+                .contains("would cut off pod wiki on cluster2");
+
+        put(TARGET, POLICY, ALLOW.formatted("wiki", "app: wiki"));
+        assertThat(synced()).contains("deny");
+        assertThat(included().findings()).isEmpty();
+    }
+
+    @Test
+    void an_edit_does_not_extend_a_copy_to_such_a_workload() {
+        put(TARGET, ResourceKind.POD, "{metadata: {name: wiki}}");
+        put(
+                TARGET,
+                POLICY,
+                ALLOW.formatted(
+                        "deny, uid: u, annotations: {siterecovery.trilio.io/copy-of: o, siterecovery.trilio.io/seal: u}",
+                        "app: web"));
+        assertThat(synced()).doesNotContain("deny");
+    }
+
+    @Test
+    void pods_of_jobs_and_disks_hold_nothing_back() {
+        put(
+                TARGET,
+                ResourceKind.POD,
+                "{metadata: {name: hook, ownerReferences: [{kind: Job, name: hook}]}}");
+        put(TARGET, ResourceKind.POD, "{metadata: {name: holder, labels: {drbd.io/resource: r}}}");
+        assertThat(synced()).contains("deny");
+    }
+
+    @Test
+    void nothing_is_created_while_the_workloads_are_unknown() {
+        state(TARGET, ResourceKind.POD, Listing.State.PENDING);
+        assertThat(synced()).isEmpty();
+    }
+
+    private List<String> synced() {
+        return included().toSync().stream().map(ObjectRef::name).toList();
+    }
+
+    private IncludedResources included() {
+        return new IncludedResources(observe(), SOURCE);
+    }
+}
