@@ -36,15 +36,27 @@ spec:
   jobTemplate:
     spec:
       template:
+        metadata:
+          # The sidecar of a service mesh would keep the Job from ending.
+          labels: {sidecar.istio.io/inject: "false"}
+          annotations: {linkerd.io/inject: disabled}
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
+          # The pod meets the Restricted Pod Security Standard. On OpenShift, remove runAsUser.
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile: {type: RuntimeDefault}
           containers:
             - name: ansible
               image: ghcr.io/ansible-community/community-ee-base:latest
               command: [ansible-playbook, /playbooks/playbook.yaml]
               # Without a request, the hook gets almost no CPU on a node where VMs are booting.
               resources: {requests: {cpu: 250m}}
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: {drop: [ALL]}
               env:
                 - {name: DNS_API, value: "https://dns.example.com"}
               volumeMounts:

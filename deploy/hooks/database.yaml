@@ -15,9 +15,18 @@ spec:
   jobTemplate:
     spec:
       template:
+        metadata:
+          # The sidecar of a service mesh would keep the Job from ending.
+          labels: {sidecar.istio.io/inject: "false"}
+          annotations: {linkerd.io/inject: disabled}
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
+          # The pod meets the Restricted Pod Security Standard. On OpenShift, remove runAsUser.
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 999
+            seccompProfile: {type: RuntimeDefault}
           containers:
             - name: check
               image: docker.io/library/postgres:17
@@ -27,6 +36,9 @@ spec:
                 - until psql "$DATABASE" -Atc 'show transaction_read_only' | grep -qx off; do sleep 2; done
               # Without a request, the hook gets almost no CPU on a node where VMs are booting.
               resources: {requests: {cpu: 100m}}
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: {drop: [ALL]}
               env:
                 - {name: PGCONNECT_TIMEOUT, value: "5"}
                 - name: DATABASE

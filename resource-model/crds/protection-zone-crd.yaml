@@ -253,6 +253,11 @@ spec:
                     type: string
                     minLength: 1
                     maxLength: 512
+                  dnsImage:
+                    description: CoreDNS image for the test of a plan. Defaults to registry.k8s.io/coredns/coredns:v1.12.1.
+                    type: string
+                    minLength: 1
+                    maxLength: 512
               historyLimit:
                 description: "Number of finished Failovers to keep. The limit applies separately to dry runs and rejected Failovers (counted together), and to TestFailovers. Objects that are managed by GitOps tools, or that would run again if reapplied, are never deleted. If unset, all are kept."
                 type: integer

@@ -1289,7 +1289,7 @@ spec:
                 type: integer
                 format: int64
               warnings:
-                description: "Side effects that a run would have now, such as the removal of test VMs."
+                description: "Side effects that a run would have now, such as the removal of test VMs, and hooks that NetworkPolicies block."
                 type: array
                 items:
                   type: string

@@ -1,7 +1,7 @@
 # Posts the context of a recovery run to HOOK_URL. It follows no redirect and uses no proxy.
 # Arguments: the address ranges that it may call, separated by commas, and the timeout in seconds.
 # Exit codes: 2 invalid Secret, 3 address not allowed, 4 no response, 5 a status other than 2xx.
-import http.client, ipaddress, json, os, socket, ssl, sys, urllib.parse
+import http.client, ipaddress, json, os, signal, socket, ssl, sys, urllib.parse
 
 
 def fail(code, why):
@@ -15,6 +15,10 @@ def is_allowed(host):
     return any(address in network for network in networks)
 
 
+# The timeouts of sockets cover neither the resolver nor a response that trickles in.
+signal.signal(signal.SIGALRM, lambda *_: fail(4, "no response within %s s" % sys.argv[2]))
+signal.alarm(int(sys.argv[2]))
+
 networks = [ipaddress.ip_network(one, strict=False) for one in sys.argv[1].split(",") if one]
 token = os.environ.get("HOOK_TOKEN", "").strip()
 try:
@@ -23,6 +27,10 @@ try:
     tls = ssl.create_default_context(cadata=os.environ.get("HOOK_CA") or None) if url.scheme == "https" else None
 except (ValueError, KeyError, ssl.SSLError):
     fail(2, "url or ca.crt is invalid")
+if tls and os.environ.get("HOOK_CA"):
+    # Trust ca.crt as curl does. Python 3.13 rejects the many private CAs that lack an extension of RFC 5280.
+    tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    tls.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0)
 if url.scheme not in ("http", "https") or not url.hostname or url.username:
     fail(2, "url must be http or https, without a user name")
 if token and not (tls and token.isascii() and token.isprintable()):

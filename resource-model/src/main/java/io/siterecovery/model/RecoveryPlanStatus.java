@@ -31,7 +31,7 @@ public record RecoveryPlanStatus(
                 @Nullable Long estimateSeconds,
         @Schema(
                         value =
-                                "Side effects that a run would have now, such as the removal of test VMs.",
+                                "Side effects that a run would have now, such as the removal of test VMs, and hooks that NetworkPolicies block.",
                         maxLength = RecoveryRunStatus.MAX_STEP_MESSAGE,
                         maxItems = RecoveryRunStatus.MAX_WARNINGS)
                 @Nullable List<String> warnings,

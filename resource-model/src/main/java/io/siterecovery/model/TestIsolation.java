@@ -18,9 +18,19 @@ public record TestIsolation(
                                         + "timeout. Defaults to docker.io/library/bash:5.2.",
                         minLength = 1,
                         maxLength = 512)
-                @Nullable String image) {
+                @Nullable String image,
+        @Schema(
+                        value =
+                                "CoreDNS image for the test of a plan. Defaults to registry.k8s.io/coredns/coredns:v1.12.1.",
+                        minLength = 1,
+                        maxLength = 512)
+                @Nullable String dnsImage) {
 
-    public static final TestIsolation DEFAULT = new TestIsolation(null, null);
+    public TestIsolation(@Nullable String policy, @Nullable String image) {
+        this(policy, image, null);
+    }
+
+    public static final TestIsolation DEFAULT = new TestIsolation(null, null, null);
 
     /** Whether VMs start only in a namespace whose isolation is confirmed. */
     public boolean enforces() {

@@ -9,6 +9,7 @@ import io.siterecovery.model.ResourceJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ final class HookCheckCache {
     /** Replaces {@link #TTL} while a hook cannot run, so that a fix is noticed quickly. */
     private static final Duration TTL_WITH_OBJECTIONS = Duration.ofSeconds(15);
 
-    private record Entry(HookChecks checks, Instant until) {}
+    private record Entry(HookChecks checks, List<String> warnings, Instant until) {}
 
     private final DeploymentServices services;
     private final HookJobs hooks;
@@ -43,10 +44,23 @@ final class HookCheckCache {
         Entry entry = entries.get(key(plan));
         if (entry == null) {
             HookChecks checks = hooks.check(name, spec);
-            entry = new Entry(checks, now.plus(checks.havePassed() ? TTL : TTL_WITH_OBJECTIONS));
+            List<String> warnings = hooks.blocked(spec);
+            entry =
+                    new Entry(
+                            checks,
+                            warnings,
+                            now.plus(
+                                    checks.havePassed() && warnings.isEmpty()
+                                            ? TTL
+                                            : TTL_WITH_OBJECTIONS));
             entries.put(key(plan), entry);
         }
         return entry.checks();
+    }
+
+    /** The warnings of the plan's last check. */
+    List<String> warnings(CustomResourceFact plan) {
+        return Optional.ofNullable(entries.get(key(plan))).map(Entry::warnings).orElse(List.of());
     }
 
     /** When the plan's hooks must be checked again; empty if it has none. */

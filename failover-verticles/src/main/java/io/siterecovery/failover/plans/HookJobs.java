@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.network.NetworkPolicy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.Hook;
 import io.siterecovery.failover.core.plan.HookChecks;
 import io.siterecovery.failover.core.plan.HookJob;
 import io.siterecovery.failover.core.plan.HookState;
+import io.siterecovery.failover.core.plan.HookTraffic;
 import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
@@ -80,6 +82,42 @@ final class HookJobs {
         }
         await(Future.join(reads));
         return checks(objections, PlanNamespaces.objections(services, spec));
+    }
+
+    /**
+     * The http and probe hooks that NetworkPolicies block. A site that cannot be read adds none.
+     */
+    List<String> blocked(RecoveryPlanSpec spec) {
+        List<Future<Optional<String>>> reads = new ArrayList<>();
+        for (Hook hook : Hook.of(spec).stream().limit(RecoveryPlanSpec.MAX_STEPS).toList()) {
+            if (hook.step().job() == null
+                    && tenant.ownsNamespace(Hook.object(hook.step()).namespace())) {
+                services.views().sites().stream()
+                        .filter(services.views()::known)
+                        .forEach(
+                                site -> reads.add(blocked(hook, site).otherwise(Optional.empty())));
+            }
+        }
+        return reads.stream().flatMap(read -> await(read).stream()).toList();
+    }
+
+    private Future<Optional<String>> blocked(Hook hook, ClusterId site) {
+        ObjectName name = Hook.object(hook.step());
+        Future<Optional<JsonNode>> vm =
+                hook.step().probe() == null
+                        ? Future.succeededFuture(Optional.empty())
+                        : cluster(site)
+                                .get(ResourceKind.VIRTUAL_MACHINE, name.namespace(), name.name())
+                                .map(found -> found.map(KubernetesJson::tree));
+        return cluster(site)
+                .list(ResourceKind.NETWORK_POLICY, name.namespace(), null)
+                .map(all -> all.stream().map(KubernetesJson::tree).map(NetworkPolicy::new).toList())
+                .compose(
+                        policies ->
+                                vm.map(
+                                        found ->
+                                                new HookTraffic(hook, policies)
+                                                        .warning(site, found)));
     }
 
     private HookChecks checks(

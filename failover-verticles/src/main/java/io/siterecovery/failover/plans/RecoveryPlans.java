@@ -17,6 +17,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;
+import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the conditions and the forecast of each plan up to date. No run depends on it. */
@@ -125,8 +127,7 @@ public final class RecoveryPlans implements Capability {
                                 hooks.of(name, plan, now),
                                 now)
                         .with(part)
-                        .withWarnings(
-                                KeptTestWarnings.of(spec, inventory, KeptTests.places(services)));
+                        .withWarnings(warnings(plan, spec, inventory));
         if (!status.equals(before)) {
             objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
             if (before.groupCount() != null && status.groupCount() == null) {
@@ -134,6 +135,15 @@ public final class RecoveryPlans implements Capability {
             }
         }
         return hooks.expiry(plan);
+    }
+
+    private List<String> warnings(
+            CustomResourceFact plan, RecoveryPlanSpec spec, Inventory inventory) {
+        return Stream.concat(
+                        KeptTestWarnings.of(spec, inventory, KeptTests.places(services)).stream(),
+                        hooks.warnings(plan).stream())
+                .limit(RecoveryRunStatus.MAX_WARNINGS)
+                .toList();
     }
 
     /** Whoever deletes a group with kubectl or Git is not looking at its plans. */

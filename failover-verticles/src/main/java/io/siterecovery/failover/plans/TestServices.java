@@ -10,12 +10,14 @@ import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestIsolation;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -130,6 +132,9 @@ final class TestServices {
                 objects.object(ResourceKind.CONFIG_MAP, run.testNamespace(), TestNetwork.DNS);
         config.putObject("data").put("Corefile", TestNetwork.corefile(addresses));
         objects.create(ResourceKind.CONFIG_MAP, config);
-        objects.createJob(TestNetwork.DNS, TestNetwork.dnsJob(objects.readNamespace()));
+        TestIsolation settings =
+                Objects.requireNonNullElse(
+                        services.tenant().zone().testIsolation(), TestIsolation.DEFAULT);
+        objects.createJob(TestNetwork.DNS, TestNetwork.dnsJob(settings, objects.readNamespace()));
     }
 }

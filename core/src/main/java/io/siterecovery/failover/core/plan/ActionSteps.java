@@ -77,7 +77,11 @@ final class ActionSteps {
             Instant timeout = startOf(step).plus(Hook.timeout(defined(step)));
             switch (observed.jobs().get(step.child())) {
                 case null -> {
-                    if (isUnwanted(step) || draft.now.isAfter(timeout.plus(TO_END))) {
+                    if (isUnwanted(step)
+                            || draft.now.isAfter(
+                                    startOf(step)
+                                            .plus(Hook.deadline(defined(step)))
+                                            .plus(TO_END))) {
                         unknown(step, run.siteOf(step.name()) + " does not respond");
                     }
                 }
@@ -132,7 +136,7 @@ final class ActionSteps {
             case RUNNING -> {
                 // The Job's own deadline counts from its creation, which may be as late as the
                 // timeout.
-                if (draft.now.isAfter(timeout.plus(Hook.timeout(hook)).plus(TO_END))) {
+                if (draft.now.isAfter(timeout.plus(Hook.deadline(hook)).plus(TO_END))) {
                     unknown(step, "its pod has not ended");
                 }
             }
@@ -144,7 +148,7 @@ final class ActionSteps {
         if (job.timedOut()) {
             return isUnwanted(step)
                     ? "it was stopped, because the run ended early"
-                    : "it did not succeed within %d s".formatted(Hook.timeout(hook).toSeconds());
+                    : HookJob.timeout(hook, job.hadPod());
         }
         return job.exitCode()
                 .filter(code -> code != 0)

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
+import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
@@ -59,5 +60,18 @@ public record Hook(String field, Step step, boolean atSource) {
     public static Duration timeout(Step hook) {
         return Duration.ofSeconds(
                 Objects.requireNonNullElse(hook.timeoutSeconds(), DEFAULT_TIMEOUT_SECONDS));
+    }
+
+    /**
+     * The time limit of a hook's Job. Our own programs keep to the timeout themselves, so the start
+     * of their pod need not count towards it.
+     */
+    static Duration deadline(Step hook) {
+        return hook.job() != null ? timeout(hook) : timeout(hook).plus(ProbeJob.TO_START);
+    }
+
+    /** The value of the label on a hook's pod. */
+    static String type(Step hook) {
+        return hook.job() != null ? "job" : hook.http() != null ? "http" : "probe";
     }
 }

@@ -138,7 +138,8 @@ public final class HookJob {
     }
 
     private ObjectNode job(ObjectNode spec) {
-        spec.put("backoffLimit", 0).put("activeDeadlineSeconds", Hook.timeout(hook).toSeconds());
+        spec.put("backoffLimit", 0).put("activeDeadlineSeconds", Hook.deadline(hook).toSeconds());
+        spec.withObject("/template/metadata/labels").put(ApiGroups.HOOK_LABEL, Hook.type(hook));
         spec.put("ttlSecondsAfterFinished", KEPT.toSeconds());
         ObjectNode pod = spec.withObject("/template/spec").put("restartPolicy", "Never");
         Stream.of("initContainers", "containers")
@@ -181,6 +182,18 @@ public final class HookJob {
                 .filter(own -> !env.findValuesAsText("name").contains(own.path("name").asText()))
                 .forEach(env::add);
         ((ObjectNode) container).set("env", env);
+    }
+
+    /** What it means that a hook's Job has reached its deadline. */
+    static String timeout(Step hook, boolean hadPod) {
+        String text = "it did not succeed within %d s".formatted(Hook.deadline(hook).toSeconds());
+        if (!hadPod) {
+            return text
+                    + ", because no pod was created. Check the namespace's Pod Security level and quotas";
+        }
+        return hook.job() != null
+                ? text
+                : text + ". Check that its pod can be scheduled and can pull its image";
     }
 
     /** What the exit code of a failed hook means. */

@@ -16,6 +16,7 @@ public sealed interface HookState {
     /**
      * @param runUid of the run that created it
      * @param state Running until no pod of a failed Job runs any more
+     * @param hadPod false if admission has rejected every pod, or none has been created yet
      */
     record Found(
             String uid,
@@ -23,7 +24,8 @@ public sealed interface HookState {
             ProbeState state,
             boolean timedOut,
             boolean stopping,
-            Optional<Integer> exitCode)
+            Optional<Integer> exitCode,
+            boolean hadPod)
             implements HookState {}
 
     static Found of(JsonNode job, List<JsonNode> pods) {
@@ -45,6 +47,8 @@ public sealed interface HookState {
                 pods.stream()
                         .flatMap(pod -> pod.path("status").findValues("exitCode").stream())
                         .map(JsonNode::asInt)
-                        .max(Integer::compare));
+                        .max(Integer::compare),
+                // A pod that is deleted at the deadline counts as failed.
+                !pods.isEmpty() || job.path("status").findValue("failed") != null);
     }
 }

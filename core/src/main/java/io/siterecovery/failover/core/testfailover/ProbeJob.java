@@ -28,7 +28,7 @@ public final class ProbeJob {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /** Additional time to schedule the pod and to fetch its image. */
-    private static final Duration TO_START = Duration.ofMinutes(2);
+    public static final Duration TO_START = Duration.ofMinutes(2);
 
     private static final String IMAGE = "docker.io/library/bash:5.2";
 
@@ -68,6 +68,9 @@ public final class ProbeJob {
         spec.put("backoffLimit", 0);
         spec.put("activeDeadlineSeconds", limit(probe).plus(TO_START).toSeconds());
         ObjectNode pod = spec.putObject("template").putObject("spec");
+        // The sidecar of a service mesh would keep the Job from ending.
+        spec.withObject("/template/metadata/labels").put("sidecar.istio.io/inject", "false");
+        spec.withObject("/template/metadata/annotations").put("linkerd.io/inject", "disabled");
         pod.put("restartPolicy", "Never");
         pod.put("automountServiceAccountToken", false).put("enableServiceLinks", false);
         ArrayNode hosts = pod.putArray("hostAliases");

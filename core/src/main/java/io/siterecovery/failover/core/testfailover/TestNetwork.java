@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.TestFailoverSpec.Probe;
+import io.siterecovery.model.TestIsolation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -95,12 +97,28 @@ public final class TestNetwork {
                         .sorted()
                         .map(name -> "%s.svc.%s:%d".formatted(name, DOMAIN, PORT))
                         .collect(Collectors.joining(" "));
-        return "%s {\n  hosts /dev/null {\n%s  }\n}\n.:%d {\n  template ANY ANY {\n    rcode NXDOMAIN\n  }\n}\n"
-                .formatted(names, hosts, PORT);
+        // The hosts plugin would answer SERVFAIL for a name below that of a Service.
+        return """
+        %s {
+          template ANY ANY {
+            match [.][^.]+[.][^.]+[.]svc[.]%s[.]$
+            rcode NXDOMAIN
+            fallthrough
+          }
+          hosts /dev/null {
+        %s  }
+        }
+        .:%d {
+          template ANY ANY {
+            rcode NXDOMAIN
+          }
+        }
+        """
+                .formatted(names, DOMAIN, hosts, PORT);
     }
 
     /** The server is a Job, like all that a test runs. It ends with the namespace. */
-    public static ObjectNode dnsJob(JsonNode namespace) {
+    public static ObjectNode dnsJob(TestIsolation settings, JsonNode namespace) {
         Probe server =
                 new Probe(
                         DNS,
@@ -108,7 +126,7 @@ public final class TestNetwork {
                         null,
                         null,
                         new Probe.Exec(List.of("/coredns", "-conf", "/etc/coredns/Corefile")),
-                        IMAGE,
+                        Objects.requireNonNullElse(settings.dnsImage(), IMAGE),
                         null);
         ObjectNode spec = ProbeJob.spec(server, Map.of(), namespace);
         spec.remove(List.of("activeDeadlineSeconds", "backoffLimit"));

@@ -10,6 +10,8 @@ import io.siterecovery.model.RecoveryRunStatus;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HooksTest extends RunScene {
 
@@ -257,5 +259,38 @@ class HooksTest extends RunScene {
         assertThat(spec.findValuesAsText("value"))
                 .containsExactly(
                         "shop", "run", "planned", "east", "west", "wal", "1", "run/wal", "y");
+    }
+
+    @Test
+    void a_probe_has_time_to_start_a_label_for_policies_and_no_sidecar() {
+        extras = VERIFY.replace("'name':'check'", "'name':'check','timeoutSeconds':10");
+        recoverData();
+        end(WEB, "Completed");
+        JsonNode spec =
+                new HookJob(run, started.getFirst())
+                        .probe(new HookJob.Platform("image", "", false), "192.0.2.1")
+                        .path("spec");
+        assertThat(spec.path("activeDeadlineSeconds").asInt()).isEqualTo(130);
+        assertThat(spec.at("/template/metadata"))
+                .isEqualTo(
+                        json(
+                                "{'labels':{'siterecovery.trilio.io/hook':'probe','sidecar.istio.io/inject':'false'},'annotations':{'linkerd.io/inject':'disabled'}}"));
+
+        pass(129);
+        exit("check", 0);
+        assertThat(progress()).startsWith("Completed Verified");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_timeout_says_whether_the_pod_was_rejected(boolean rejected) {
+        hookAfterData("");
+        recoverData();
+        String job =
+                "{'metadata':{'uid':'%s','labels':{'siterecovery.trilio.io/run-uid':'run'}},'status':{%s'conditions':[{'type':'Failed','status':'True','reason':'DeadlineExceeded'}]}}"
+                        .formatted(child("wal"), rejected ? "" : "'failed':1,");
+        jobs.put(child("wal"), HookState.of(json(job), List.of()));
+        reconcile();
+        assertThat(run.status().toString().contains("no pod was created")).isEqualTo(rejected);
     }
 }

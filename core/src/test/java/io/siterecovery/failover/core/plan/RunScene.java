@@ -214,13 +214,20 @@ abstract class RunScene {
                                 ProbeState.RUNNING,
                                 false,
                                 false,
-                                Optional.empty()));
+                                Optional.empty(),
+                                true));
             }
             case RunEffect.StopHook(_, var job, _) ->
                     jobs.put(
                             job,
                             new HookState.Found(
-                                    job, "run", ProbeState.RUNNING, false, true, Optional.empty()));
+                                    job,
+                                    "run",
+                                    ProbeState.RUNNING,
+                                    false,
+                                    true,
+                                    Optional.empty(),
+                                    true));
             case RunEffect.CheckTarget check -> done.put(check, room.orElseThrow().problems());
             case RunEffect.Batch batch -> done.put(batch, List.of());
         }
@@ -242,7 +249,8 @@ abstract class RunScene {
                         code == 0 ? ProbeState.SUCCEEDED : ProbeState.FAILED,
                         false,
                         false,
-                        Optional.of(code)));
+                        Optional.of(code),
+                        true));
         reconcile();
     }
 

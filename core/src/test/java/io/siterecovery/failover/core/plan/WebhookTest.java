@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,12 +19,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the program of an http hook as its Job would, against a server of this test. */
 @Tag("thorough")
 class WebhookTest extends RunScene {
 
     private static final String LOOPBACK = "127.0.0.1/32";
+
+    /** Makes an older Python verify certificates as strictly as the one in the hook's image. */
+    private static final String STRICT =
+            """
+    import ssl
+    def strict(create=ssl.create_default_context, **settings):
+        context = create(**settings)
+        context.verify_flags |= ssl.VERIFY_X509_STRICT
+        return context
+    ssl.create_default_context = strict
+    """;
 
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final HttpServer server =
@@ -93,6 +108,42 @@ class WebhookTest extends RunScene {
         assertThat(calls).isEmpty();
     }
 
+    @Test
+    void it_trusts_a_private_ca_without_key_usage_and_no_other(@TempDir Path folder)
+            throws Exception {
+        PrivateCa ca = new PrivateCa(folder);
+        String root = ca.root("appliance", 1);
+        HttpsServer secure =
+                HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(ca.server("appliance")));
+        secure.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.getRequestBody().readAllBytes();
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
+        secure.start();
+        try {
+            String address = "https://127.0.0.1:" + secure.getAddress().getPort();
+            assertThat(call(LOOPBACK, Map.of("HOOK_URL", address, "HOOK_CA", root))).isZero();
+            assertThat(call(LOOPBACK, Map.of("HOOK_URL", address, "HOOK_CA", ca.root("other", 1))))
+                    .isEqualTo(4);
+            assertThat(
+                            call(
+                                    LOOPBACK,
+                                    Map.of(
+                                            "HOOK_URL",
+                                            address.replace("127.0.0.1", "localhost"),
+                                            "HOOK_CA",
+                                            root)))
+                    .isEqualTo(4);
+        } finally {
+            secure.stop(0);
+        }
+    }
+
     private int call(String cidrs, Map<String, String> secret)
             throws IOException, InterruptedException {
         JsonNode container =
@@ -105,6 +156,11 @@ class WebhookTest extends RunScene {
                                         .path("command")
                                         .valueStream()
                                         .map(JsonNode::asText)
+                                        .map(
+                                                argument ->
+                                                        argument.startsWith("#")
+                                                                ? STRICT + argument
+                                                                : argument)
                                         .toList())
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
         for (JsonNode variable : container.path("env")) {

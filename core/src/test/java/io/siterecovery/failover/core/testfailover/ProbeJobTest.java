@@ -10,6 +10,7 @@ import io.siterecovery.model.TestFailoverSpec.Probe;
 import io.siterecovery.model.TestFailoverSpec.Probe.Exec;
 import io.siterecovery.model.TestFailoverSpec.Probe.Http;
 import io.siterecovery.model.TestFailoverSpec.Probe.Tcp;
+import io.siterecovery.model.TestIsolation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -158,5 +159,15 @@ class ProbeJobTest {
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
         return new Ended(
                 process.exitValue(), Files.readString(said, StandardCharsets.UTF_8).strip());
+    }
+
+    @Test
+    void the_dns_server_of_a_test_can_come_from_a_mirror() {
+        assertThat(
+                        TestNetwork.dnsJob(
+                                        new TestIsolation(null, null, "mirror/coredns"),
+                                        MissingNode.getInstance())
+                                .findValuesAsText("image"))
+                .containsExactly("mirror/coredns");
     }
 }
