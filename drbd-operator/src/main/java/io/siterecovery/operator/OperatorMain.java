@@ -2,6 +2,7 @@ package io.siterecovery.operator;
 
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
@@ -178,7 +179,7 @@ public final class OperatorMain {
     }
 
     private static KubernetesClient client() {
-        return client(Config.autoConfigure(null), PING_INTERVAL);
+        return client(new ConfigBuilder().build(), PING_INTERVAL);
     }
 
     /**
