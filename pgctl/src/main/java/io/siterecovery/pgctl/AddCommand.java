@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -95,6 +96,7 @@ final class AddCommand implements Callable<Integer> {
                                     .formatted(name, other.id(), other.argument()));
                 }
             }
+            Optional<JsonNode> namesake = stoppedAtStandby(group, name);
             Optional<JsonNode> vm =
                     at.site()
                             .api()
@@ -105,15 +107,61 @@ final class AddCommand implements Callable<Integer> {
                         "VM %s not found in namespace %s on %s. List the VMs: pgctl get vms -n %2$s"
                                 .formatted(name, namespace, at.site().name()));
             }
-            powerChange(at.group(), name, GroupAtSite.isHalted(vm.get())).ifPresent(warnings::add);
+            powerChange(at.group(), name, GroupAtSite.isHalted(vm.get()), namesake)
+                    .ifPresent(warnings::add);
         }
         return warnings;
     }
 
-    private static Optional<String> powerChange(Group group, String vm, boolean halted) {
+    /**
+     * The VM of this name at the standby site, if that site can be read.
+     *
+     * @throws Failure if it runs there, because it could not join the group
+     */
+    private static Optional<JsonNode> stoppedAtStandby(GroupResources group, String name) {
+        StoredGroup active = group.current();
+        for (StoredGroup other : group.atSites()) {
+            if (group.active().isEmpty() || other.group().isActiveHere()) {
+                continue;
+            }
+            Optional<JsonNode> vm =
+                    other.site()
+                            .api()
+                            .find(
+                                    ApiServer.path(
+                                            ResourceKind.VIRTUAL_MACHINE,
+                                            group.name().namespace(),
+                                            name));
+            if (vm.filter(GroupAtSite::hasGuest).isPresent()) {
+                throw new Failure(
+                        Failure.Kind.REFUSED,
+                        ("VM %s runs on %s, but the active site of group %s is %s. Nothing was changed."
+                                        + " Fail the group over to %2$s, or stop the VM there, and then add it")
+                                .formatted(
+                                        name,
+                                        other.site().name(),
+                                        group.name(),
+                                        active.site().name()));
+            }
+            return vm;
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> powerChange(
+            Group group, String vm, boolean halted, Optional<JsonNode> namesake) {
         boolean ownerDecides = group.resource().at("/spec/vmPower").asText().equals("Owner");
         if (halted != group.shouldRun() || (halted && ownerDecides)) {
             return Optional.empty();
+        }
+        // The group starts a new member only in place of a user's VM at the standby site.
+        if (halted
+                && namesake.filter(
+                                other -> !other.at("/metadata/annotations").has(ApiGroups.COPY_OF))
+                        .isEmpty()) {
+            return Optional.of(
+                    vm
+                            + " is stopped. The group fails validation until you start it, or set vmPower: Owner.");
         }
         return Optional.of(
                 (halted

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -91,6 +92,13 @@ record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence) {
 
     boolean isHalted(String vm) {
         return isHalted(vm(vm));
+    }
+
+    /** Whether KubeVirt shows that the VM has booted, and it is not being stopped. */
+    static boolean hasGuest(JsonNode vm) {
+        return !isHalted(vm)
+                && Set.of("Running", "Paused", "Migrating")
+                        .contains(vm.at("/status/printableStatus").asText());
     }
 
     static boolean isHalted(JsonNode vm) {

@@ -69,17 +69,7 @@ final class UnprotectedLister {
                                 .flatMap(object -> unprotected(site, object).stream())
                                 .filter(vm -> name == null || vm.id().name().equals(name))
                                 .forEach(
-                                        vm ->
-                                                found.merge(
-                                                        vm.id(),
-                                                        vm,
-                                                        (one, other) ->
-                                                                other.reason()
-                                                                                .equals(
-                                                                                        UnprotectedVm
-                                                                                                .EXEMPT)
-                                                                        ? other
-                                                                        : one)));
+                                        vm -> found.merge(vm.id(), vm, UnprotectedLister::merged)));
         if (output.form.raw()) {
             terminal.document(
                     output.form.of(found.values().stream().map(Vm::object).toList(), false));
@@ -96,6 +86,15 @@ final class UnprotectedLister {
         failures.forEach(
                 failure -> terminal.error("pgctl: the list is incomplete: " + failure.sentence()));
         return failures.isEmpty() ? 0 : Pgctl.FAILED;
+    }
+
+    /** A VM that both sites have is listed where it runs. An exemption at either site counts. */
+    private static Vm merged(Vm one, Vm other) {
+        boolean runsAtOther =
+                !GroupAtSite.hasGuest(one.object()) && !GroupAtSite.isHalted(other.object());
+        Vm where = runsAtOther ? other : one;
+        Vm why = other.reason().equals(UnprotectedVm.EXEMPT) ? other : one;
+        return new Vm(one.id(), where.cluster(), where.object(), why.reason(), why.message());
     }
 
     private void read(Group group, String ofVms) {

@@ -194,6 +194,29 @@ class GroupCommandsTest {
     }
 
     @Test
+    void a_vm_that_runs_at_the_standby_site_is_not_added_and_is_listed_there() {
+        clusters.put("one", VIRTUAL_MACHINE, "away", "spec: {running: false}");
+        annotations(clusters.put("two", VIRTUAL_MACHINE, "away", RUNNING))
+                .put(ApiGroups.COPY_OF, "x");
+
+        assertThatThrownBy(() -> add("away", "--yes", "--timeout", "1"))
+                .hasMessageStartingWith("VM away runs on two");
+        assertThat(clusters.writes).isEmpty();
+
+        new UnprotectedLister(clusters.connection(), new OutputOptions()).list("away");
+        assertThat(clusters.printed()).containsPattern("away +two +NoGroup");
+    }
+
+    @Test
+    void adding_does_not_promise_to_start_a_vm_that_the_group_leaves_stopped() throws Exception {
+        clusters.put("one", VIRTUAL_MACHINE, "off", "spec: {running: false}");
+
+        add("off", "--dry-run");
+
+        assertThat(clusters.printed()).contains("off is stopped").doesNotContain("will be started");
+    }
+
+    @Test
     void adding_asks_before_it_shuts_a_vm_down() throws Exception {
         original.withObject("/spec").put("desiredState", "stopped");
 

@@ -89,8 +89,7 @@ final class TestMachines {
 
     /** Starts the test VMs that are next in the boot order, and records which are running. */
     TestFailoverStatus start(TestContext test, KubernetesApi cluster) {
-        BootOrder order =
-                BootOrder.of(test.observed().definition().orElseThrow().spec().virtualMachines());
+        BootOrder order = test.observed().bootOrder();
         Map<String, Guest> guests = guests(test, cluster);
         Map<String, Set<String>> waiting = order.waitingToStart(vm -> isReady(guests, vm, order));
         List<Machine> machines = new ArrayList<>();

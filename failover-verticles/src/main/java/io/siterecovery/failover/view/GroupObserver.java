@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.NetworkObservation;
 import io.siterecovery.failover.core.network.SiteObjects;
@@ -114,6 +115,7 @@ final class GroupObserver {
                 buildObservation(
                         group,
                         register.members(group, register.definition(group)),
+                        /* isCandidate= */ false,
                         instanceId,
                         now);
         observations.put(
@@ -130,11 +132,15 @@ final class GroupObserver {
     }
 
     GroupObservation observeCandidate(GroupId group, String vm, Instant now) {
-        return buildObservation(group, List.of(vm), "", now);
+        return buildObservation(group, List.of(vm), /* isCandidate= */ true, "", now);
     }
 
     private GroupObservation buildObservation(
-            GroupId group, List<String> named, String instanceId, Instant now) {
+            GroupId group,
+            List<String> named,
+            boolean isCandidate,
+            String instanceId,
+            Instant now) {
         Optional<ObservedOwnership> ownership = register.ownership(group);
         boolean held = ownership.filter(GroupRegister::hasActiveSite).isPresent();
         Optional<Definition> written = register.definition(group);
@@ -150,7 +156,17 @@ final class GroupObserver {
                                         register.origin(d),
                                         register.labels(group, d)));
         List<String> present = surplus.without(named);
-        List<Site> sites = clusters.stream().map(c -> site(c, group, present)).toList();
+        List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
+        PendingMembers pending =
+                ownership
+                        .filter(_ -> !isCandidate)
+                        .map(ObservedOwnership::ownership)
+                        .map(
+                                o ->
+                                        PendingMembers.of(
+                                                listed, o, o.fencingToken(tenant.name(), group)))
+                        .orElse(PendingMembers.NONE);
+        List<Site> sites = listed.stream().map(pending::without).toList();
         Replication replication = new Replications(view, tenant).of(sites, ownership);
         Optional<Operation> operation =
                 ownership.flatMap(o -> o.ownership().lock()).flatMap(register::operation);
@@ -174,7 +190,7 @@ final class GroupObserver {
                         : closed,
                 findings.apply(group),
                 view.pastFailovers(group),
-                restrictions(held, present).with(surplus),
+                restrictions(held, present).with(surplus, pending),
                 view.pastTests(group),
                 network(group),
                 view.network().selection(group),

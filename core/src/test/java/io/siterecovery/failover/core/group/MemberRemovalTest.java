@@ -119,6 +119,16 @@ class MemberRemovalTest {
                 .hasExactlyElementsOfTypes(GroupEffect.PatchVm.class, GroupEffect.Fence.class);
     }
 
+    @Test
+    void a_copy_that_kept_running_while_its_former_group_failed_back_is_released() {
+        fenced = false;
+        here = member(false, false, false, false);
+        there = member(true, true, true, true);
+
+        assertThat(steps())
+                .containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+    }
+
     private void grantedWhileTheSourceWasLost() {
         ownership =
                 ownership

@@ -253,8 +253,8 @@ public final class MemberRemoval {
             Optional<VirtualMachineFact> here = ours(leaver.atActive(), observed);
             if (observed.removedNotRecovered().contains(leaver.name())) {
                 releaseNotRecovered(leaver, there, holder, here, other).ifPresent(steps::add);
-            } else if (there.filter(vm -> isCopy(observed.group().group(), leaver, vm))
-                    .isPresent()) {
+            } else if (there.filter(vm -> isCopy(observed.group().group(), leaver, vm)).isPresent()
+                    && !staysAt(other, leaver)) {
                 remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
             } else if (here.isPresent()) {
                 steps.add(new Step.Unclaim(holder, leaver.name(), here.get(), leaver.retained()));
@@ -401,6 +401,16 @@ public final class MemberRemoval {
                         leaver.name(),
                         vm.meta().uid());
         steps.add(new Step.Delete(at, copy, leaver.copies()));
+    }
+
+    /**
+     * Whether the group failed over after the VM had left it. Its copy is then the VM in use, and
+     * must not be deleted when it next stops.
+     */
+    private static boolean staysAt(Site standby, RemovedVm leaver) {
+        return standby.fencedBy(leaver.name()).isEmpty()
+                && !leaver.atStandby().halted()
+                && leaver.atActive().halted();
     }
 
     private static Optional<VirtualMachineFact> ours(Member member, Observed observed) {

@@ -33,6 +33,7 @@ public final class UnprotectedMembers {
                                             .stream())
                     .forEach(vm -> all.put(vm.name(), vm));
         }
+        observed.restrictions().pending().unprotected().forEach(vm -> all.put(vm.name(), vm));
         ExcessMembers excess = observed.restrictions().excess();
         excess.vms()
                 .forEach(

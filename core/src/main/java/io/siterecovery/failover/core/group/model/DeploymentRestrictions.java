@@ -1,6 +1,8 @@
 package io.siterecovery.failover.core.group.model;
 
+import io.siterecovery.model.UnprotectedVm;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Deployment-level restrictions on a group, such as a limit or a cordon. They affect neither
@@ -9,28 +11,34 @@ import java.util.Optional;
  * @param refusesFailovers why planned failovers are rejected
  * @param refusesProtection why a group without an active site is not protected
  * @param excess VMs that were added to a protected group beyond the limit
+ * @param pending VMs that were added to it while they run at its standby site
  */
 public record DeploymentRestrictions(
         Optional<String> refusesFailovers,
         Optional<String> refusesProtection,
-        ExcessMembers excess) {
+        ExcessMembers excess,
+        PendingMembers pending) {
 
     public static final DeploymentRestrictions NONE =
             new DeploymentRestrictions(Optional.empty(), Optional.empty());
 
     public DeploymentRestrictions(
             Optional<String> refusesFailovers, Optional<String> refusesProtection) {
-        this(refusesFailovers, refusesProtection, ExcessMembers.NONE);
+        this(refusesFailovers, refusesProtection, ExcessMembers.NONE, PendingMembers.NONE);
     }
 
     /** Why VMs added to a protected group are not protected. */
     public Optional<String> refusesMembers() {
-        return excess.refusal();
+        return Stream.concat(
+                        excess.refusal().stream(),
+                        pending.unprotected().stream().map(UnprotectedVm::message))
+                .reduce((one, other) -> one + "; " + other);
     }
 
-    public DeploymentRestrictions with(ExcessMembers surplus) {
-        return surplus.vms().isEmpty()
+    public DeploymentRestrictions with(ExcessMembers surplus, PendingMembers elsewhere) {
+        return surplus.vms().isEmpty() && elsewhere.vms().isEmpty()
                 ? this
-                : new DeploymentRestrictions(refusesFailovers, refusesProtection, surplus);
+                : new DeploymentRestrictions(
+                        refusesFailovers, refusesProtection, surplus, elsewhere);
     }
 }

@@ -48,6 +48,10 @@ public record ExcessMembers(Set<String> vms, int allowed, int has) {
      * waits for them.
      */
     public ProtectionGroupSpec without(ProtectionGroupSpec spec) {
+        return without(spec, vms);
+    }
+
+    static ProtectionGroupSpec without(ProtectionGroupSpec spec, Set<String> vms) {
         if (vms.isEmpty()) {
             return spec;
         }
@@ -59,7 +63,7 @@ public record ExcessMembers(Set<String> vms, int allowed, int has) {
                                 member.name(),
                                 member.namespace(),
                                 member.bootGroup(),
-                                waitedFor(member.dependsOn()),
+                                waitedFor(member.dependsOn(), vms),
                                 member.readiness(),
                                 member.startTimeoutSeconds()));
             }
@@ -67,8 +71,9 @@ public record ExcessMembers(Set<String> vms, int allowed, int has) {
         return spec.withVirtualMachines(members);
     }
 
-    private @Nullable List<String> waitedFor(@Nullable List<String> others) {
-        return others == null ? null : without(others);
+    private static @Nullable List<String> waitedFor(
+            @Nullable List<String> others, Set<String> absent) {
+        return others == null ? null : others.stream().filter(vm -> !absent.contains(vm)).toList();
     }
 
     /** The reason as text for users; empty if there are no excess VMs. */

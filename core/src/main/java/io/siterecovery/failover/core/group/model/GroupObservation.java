@@ -382,6 +382,7 @@ public record GroupObservation(
                                         .flatMap(s -> s.copy().stream())
                                         .map(Copy::spec)
                                         .findFirst())
+                .map(spec -> ExcessMembers.without(spec, restrictions.pending().vms().keySet()))
                 .map(ProtectionGroupSpec::virtualMachines)
                 .orElse(List.of());
     }

@@ -45,8 +45,10 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
                     neverOwned
                             ? isNewGuard || (other.known() && isIdle(other, vm))
                             : isActive && !notRecovered.contains(vm);
+            boolean isPending =
+                    other.known() && observed.restrictions().pending().runsAt(cluster, vm);
             // The group to which the VM belongs decides about it.
-            if (mayRun || site.member(vm).flatMap(Member::takenBy).isPresent()) {
+            if (mayRun || isPending || site.member(vm).flatMap(Member::takenBy).isPresent()) {
                 continue;
             }
             boolean staysOff = isOff(site, vm) && (isNewGuard || site.fencedBy(vm).isPresent());

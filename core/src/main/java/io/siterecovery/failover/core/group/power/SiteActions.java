@@ -64,8 +64,12 @@ final class SiteActions {
         FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
         List<GroupEffect> power =
                 switch (wish) {
-                    case RUN -> run(site, claim);
-                    case STOP -> stop(site, claim, ownership.owner() instanceof Owner.Moving);
+                    case RUN -> run(withoutUnverified(site, ownership), claim);
+                    case STOP ->
+                            stop(
+                                    withoutUnverified(site, ownership),
+                                    claim,
+                                    ownership.owner() instanceof Owner.Moving);
                     case HOLD -> hold(site, claim);
                     case CLOSE -> close(site, claim);
                     case YIELD -> stop(site, claim, true);
@@ -75,6 +79,18 @@ final class SiteActions {
         return power.isEmpty() && wish != PowerAction.LEAVE && ownership.lock().isEmpty()
                 ? RevisionPins.toRemove(observed, site, ours(site))
                 : power;
+    }
+
+    /**
+     * A new member that last ran at the unreachable site keeps its fence here and gets no token.
+     * With a token, it would be stopped when that site returns.
+     */
+    private Site withoutUnverified(Site site, Ownership ownership) {
+        Set<String> unverified =
+                ownership.lock().isEmpty() ? misplaced.unverifiedAt(site.cluster()) : Set.of();
+        return unverified.isEmpty()
+                ? site
+                : site.with(m -> m.claim().isPresent() || !unverified.contains(m.name()));
     }
 
     /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
