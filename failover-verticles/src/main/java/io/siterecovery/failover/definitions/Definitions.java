@@ -166,6 +166,7 @@ public final class Definitions implements Capability {
                         .filter(member -> member.vm().filter(vm -> !vm.halted()).isPresent())
                         .map(Member::name)
                         .collect(Collectors.toSet()));
+        memory.missingNetworks = shared.missing();
         memory.beginPass();
         try {
             for (List<DefinitionPair> phase : phases) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +87,12 @@ final class SyncCache {
     /** The latest last-sync record that needed a separate write. */
     final Map<ObjectRef, String> records = new HashMap<>();
 
+    /** The findings of {@link SharedNetworks} for the current pass. */
+    List<SyncProblem> missingNetworks = List.of();
+
+    /** VMs whose update waits for other objects. Each pass compares them again. */
+    private final Set<ObjectRef> deferred = new HashSet<>();
+
     /** The standby object when it was last in sync with its source. */
     private final Map<ObjectRef, Stamp> lastInSync = new HashMap<>();
 
@@ -112,6 +119,9 @@ final class SyncCache {
         for (DefinitionPair pair : pairs) {
             if (pair.hasEqualDigests()) {
                 markInSync(pair, pair.there());
+            }
+            if (deferred.remove(pair.id())) {
+                comparisons.remove(pair.id());
             }
             Comparison last = comparisons.get(pair.id());
             boolean known =
@@ -140,6 +150,15 @@ final class SyncCache {
                 && last.before().isAbsent()
                 && last.inARow() == 1
                 && (result == null || result.finding().isEmpty());
+    }
+
+    void defer(DefinitionPair pair, SyncProblem finding) {
+        recordFinding(pair, Optional.of(finding));
+        deferred.add(pair.id());
+    }
+
+    boolean wasWritten(ObjectRef id) {
+        return written.containsKey(id);
     }
 
     void recordFinding(DefinitionPair pair, Optional<SyncProblem> finding) {
@@ -363,6 +382,7 @@ final class SyncCache {
         List<DefinitionPair> pairs = phases.stream().flatMap(List::stream).toList();
         Set<ObjectRef> present = pairs.stream().map(DefinitionPair::id).collect(Collectors.toSet());
         comparisons.keySet().retainAll(present);
+        deferred.retainAll(present);
         Stream.of(written, seals, records, lastInSync)
                 .forEach(byName -> byName.keySet().retainAll(present));
         List<SyncProblem> found = new ArrayList<>();

@@ -159,7 +159,14 @@ final class SyncPass {
                                 pair.id(),
                                 found.map(object -> stamp(pair, object)).orElse(Stamp.ABSENT)));
         return execute(
-                policy.step(pair, source, found, accepted(pair, found)),
+                policy.step(
+                        pair,
+                        source,
+                        found,
+                        accepted(pair, found),
+                        id ->
+                                new StandbyObjects(view, observed, memory)
+                                        .isAvailable(pair.vm(), id)),
                 pair,
                 policy,
                 source,
@@ -186,6 +193,10 @@ final class SyncPass {
             case Step.SyncIfUnused(var repair) ->
                     ifUnused(pair, found.get(), () -> execute(repair, pair, policy, source, found));
             case Step.Report(var finding) -> recordFinding(pair, Optional.of(finding));
+            case Step.Defer(var finding) -> {
+                memory.defer(pair, finding);
+                yield Future.succeededFuture();
+            }
             case Step.Create(var copy) ->
                     write(
                                     isOwnershipUnchanged(),
@@ -274,6 +285,7 @@ final class SyncPass {
                 case Step.Report(var finding) ->
                         memory.recordResult(pair, there, Optional.of(finding));
                 case Step.Superseded _,
+                        Step.Defer _,
                         Step.Create _,
                         Step.Update _,
                         Step.SyncIfUnused _,

@@ -196,15 +196,30 @@ final class MemberDisks {
         return discs == null
                 ? Set.of()
                 : discs.stream()
-                        .filter(claim -> isLocal(of(cluster, namespace, claim, List.of())))
+                        .filter(
+                                claim ->
+                                        isLocal(
+                                                view,
+                                                sites,
+                                                of(cluster, namespace, claim, List.of())))
                         .collect(Collectors.toSet());
+    }
+
+    /** Whether a PVC is still empty, and will be replicated once it is provisioned. */
+    boolean awaitsProvisioning(String cluster, String namespace, String claim) {
+        Disk disk = of(cluster, namespace, claim, List.of());
+        return !disk.hasVolume()
+                && !disk.isElsewhere()
+                && !disk.isBeingDeleted()
+                && disk.pvc().filter(pvc -> !Boolean.TRUE.equals(pvc.sharedFiles())).isPresent()
+                && disk.storageClass().filter(ReplicaPlacement::spans).isPresent();
     }
 
     /**
      * Whether a disc exists on one site only. The storage class determines the replicas of new
      * volumes; DRBD also reports a replica that was added later.
      */
-    private boolean isLocal(Disk disc) {
+    static boolean isLocal(TenantView view, List<String> sites, Disk disc) {
         if (disc.pvc().isEmpty()
                 || disc.storageClass().filter(ReplicaPlacement::spans).isPresent()) {
             return false;

@@ -12,6 +12,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Nodes;
+import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -61,8 +62,7 @@ final class MemberViews {
     Member of(ClusterId cluster, GroupId group, String name, Collection<String> members) {
         String namespace = group.namespace();
         Optional<VirtualMachineFact> vm = definition(cluster, namespace, name);
-        Set<String> local =
-                vm.map(v -> disks.localDiscs(cluster.name(), namespace, v)).orElse(Set.of());
+        Set<String> local = vm.map(v -> localDisks(cluster, namespace, name, v)).orElse(Set.of());
         Stream<String> claims =
                 vm.or(() -> twin(cluster, namespace, name)).stream()
                         .flatMap(
@@ -84,6 +84,33 @@ final class MemberViews {
                 vm.map(VirtualMachineFact::definition)
                         .map(definition -> demand(cluster, namespace, name, definition)),
                 local);
+    }
+
+    /**
+     * The PVCs that the VM fails over without. A new disk is one of them until it is provisioned,
+     * unless the guest is already getting it by hot-plugging.
+     */
+    private Set<String> localDisks(
+            ClusterId cluster, String namespace, String name, VirtualMachineFact vm) {
+        Set<String> discs = disks.localDiscs(cluster.name(), namespace, vm);
+        ClusterId other = sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
+        DiskChanges changes = DiskChanges.of(Optional.of(vm), definition(other, namespace, name));
+        if (changes.added().isEmpty()) {
+            return discs;
+        }
+        List<String> plugged =
+                instance(cluster, namespace, name)
+                        .map(VirtualMachineInstanceFact::addedClaims)
+                        .orElse(List.of());
+        return Stream.concat(
+                        discs.stream(),
+                        changes.added().stream()
+                                .filter(claim -> changes.isExtra(claim) && !plugged.contains(claim))
+                                .filter(
+                                        claim ->
+                                                disks.awaitsProvisioning(
+                                                        cluster.name(), namespace, claim)))
+                .collect(Collectors.toSet());
     }
 
     private Optional<VirtualMachineFact> definition(

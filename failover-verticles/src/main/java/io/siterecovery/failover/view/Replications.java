@@ -86,7 +86,26 @@ final class Replications {
                                 sites,
                                 replication,
                                 node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE)))
-                .withReady(nodes(sites, replication, NodeFact::ready));
+                .withReady(nodes(sites, replication, NodeFact::ready))
+                .withOmitted(
+                        from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
+    }
+
+    /** A VM that was not recovered fails over from the standby site. */
+    private List<GroupVolume> omitted(
+            Site active, List<Site> sites, Optional<ObservedOwnership> ownership) {
+        Set<String> left =
+                ownership.map(o -> o.ownership().notRecoveredAt(active.cluster())).orElse(Set.of());
+        AddedDisks added = new AddedDisks(view, sites);
+        List<GroupVolume> omitted = new ArrayList<>();
+        for (Site site : sites) {
+            boolean isActive = site.cluster().equals(active.cluster());
+            site.members().stream()
+                    .filter(member -> isActive != left.contains(member.name()))
+                    .flatMap(member -> added.omitted(site, member))
+                    .forEach(omitted::add);
+        }
+        return omitted;
     }
 
     /** The last view of an unreachable site proves nothing: the node may have changed since. */
@@ -237,7 +256,7 @@ final class Replications {
         return sites.stream().filter(site -> forgotten && site.known()).findFirst().orElse(active);
     }
 
-    private static List<GroupVolume> volumes(Site activeSite, List<Site> sites) {
+    private List<GroupVolume> volumes(Site activeSite, List<Site> sites) {
         List<GroupVolume> volumes = new ArrayList<>(volumesOn(activeSite, sites).toList());
         Set<String> handles =
                 volumes.stream()
@@ -258,9 +277,14 @@ final class Replications {
         return volumes;
     }
 
-    private static Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
+    private Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
+        AddedDisks added = new AddedDisks(view, sites);
         return site.members().stream()
-                .flatMap(m -> m.disks().stream().map(d -> volume(m, d, sites)));
+                .flatMap(
+                        m ->
+                                m.disks().stream()
+                                        .filter(d -> !added.staysAt(site, m, d))
+                                        .map(d -> volume(m, d, sites)));
     }
 
     private static GroupVolume volume(Member member, Disk disk, List<Site> sites) {

@@ -9,6 +9,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
@@ -16,6 +17,7 @@ import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -30,6 +32,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DefinitionPairsTest {
 
@@ -190,6 +194,62 @@ class DefinitionPairsTest {
         assertThat(formerState()).containsExactly(new Backing.FormerState(false));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "disk new, Pending, 2, true,  false, false, false",
+        "disk new, Pending, 1, false, false, false, false",
+        "disk new, Bound,   2, false, true,  true,  true",
+        "disk new, Bound,   1, false, false, true,  false",
+        "new,      Pending, 2, false, false, false, false",
+        "new,      Bound,   1, false, true,  false, true"
+    })
+    void a_new_disk_is_needed_for_a_recovery_only_if_it_is_replicated_or_replaces_another(
+            String disks,
+            String phase,
+            String replicas,
+            boolean local,
+            boolean needed,
+            boolean omitted,
+            boolean available) {
+        view.apply(
+                new FactKey("east", ResourceKind.STORAGE_CLASS.qualified(), "", "linstor"),
+                new StorageClassFact(
+                        meta(), "linstor.csi.linbit.com", Map.of("placementCount", replicas)));
+        vm("west", "disk");
+        vm("east", disks.split(" ", -1));
+        if (phase.equals("Bound")) {
+            claim("east", "new", "pv-3", phase, null);
+            claim("west", "new", "pv-3", phase, null);
+        } else {
+            claim("east", "new", null, phase, null);
+        }
+
+        GroupObservation observed = observed();
+
+        assertThat(observed.sites().getFirst().members().getFirst().localDiscs().contains("new"))
+                .isEqualTo(local);
+        assertThat(observed.replication().volumes().stream().anyMatch(v -> v.pvc().equals("new")))
+                .isEqualTo(needed);
+        assertThat(observed.replication().omitted()).hasSize(omitted ? 1 : 0);
+        assertThat(
+                        new StandbyObjects(view, observed, new SyncCache(WAY, true, 1))
+                                .isAvailable(
+                                        "vm",
+                                        new ObjectRef(
+                                                ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                                                "shop",
+                                                "new")))
+                .isEqualTo(available);
+    }
+
+    private void vm(String cluster, String... claims) {
+        put(
+                cluster,
+                ResourceKind.VIRTUAL_MACHINE,
+                "vm",
+                new VirtualMachineFact(meta(), true, null, List.of(claims), List.of(), null, null));
+    }
+
     private List<Backing> formerState() {
         return pairs().stream()
                 .map(DefinitionPair::backing)
@@ -214,14 +274,16 @@ class DefinitionPairsTest {
     }
 
     private List<DefinitionPair> pairs() {
-        GroupObservation observed =
-                new GroupViews(
-                                view,
-                                SampleTenant.between("east", "west"),
-                                _ -> Optional.empty(),
-                                _ -> SyncResult.NONE)
-                        .observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
-        return DefinitionPairs.of(view, observed, WAY).stream().flatMap(List::stream).toList();
+        return DefinitionPairs.of(view, observed(), WAY).stream().flatMap(List::stream).toList();
+    }
+
+    private GroupObservation observed() {
+        return new GroupViews(
+                        view,
+                        SampleTenant.between("east", "west"),
+                        _ -> Optional.empty(),
+                        _ -> SyncResult.NONE)
+                .observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
     }
 
     private void claim(

@@ -323,6 +323,70 @@ class DefinitionsE2E {
         }
     }
 
+    @Test
+    void new_disks_and_members_neither_block_a_failover_nor_stop_a_vm() {
+        String both = group(CANONICAL, NAMESPACE, "front", "web-vm-1", "web-vm-2");
+        String volumes = "{.spec.template.spec.volumes[*].name}";
+        String logs = "{\"name\": \"logs\", \"persistentVolumeClaim\": {\"claimName\": \"logs\"}}";
+        in.primary.apply(both);
+        said(in.primary, "front", "ReadyForFailover", "True Ready");
+
+        add("web-vm-1", logs);
+        said(in.primary, "front", "Synced", "web-vm-1 keeps its previous definition");
+        said(in.primary, "front", "ReadyForEmergency", "True");
+        in.primary.apply(
+                """
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: logs, namespace: %s}
+                spec:
+                  accessModes: [ReadWriteMany]
+                  volumeMode: Block
+                  storageClassName: linstor-geo
+                  resources: {requests: {storage: 1Gi}}
+                """
+                        .formatted(NAMESPACE));
+        said(in.primary, "front", "Synced", "True Copied");
+        said(in.primary, "front", "ReadyForFailover", "PVC logs is not bound yet");
+        in.primary.apply(failover(CANONICAL, NAMESPACE, "front-out", "front", "dr"));
+        completes(in.primary, NAMESPACE, "front-out");
+        assertThat(field(in.dr, "vm", "web-vm-1", volumes)).isEqualTo("root");
+
+        String guest = field(in.dr, "vmi", "web-vm-2", "{.metadata.uid}");
+        in.primary.apply(group(CANONICAL, NAMESPACE, "front", "web-vm-1"));
+        said(in.dr, "front", "Synced", "True Copied 3 resources");
+        in.primary.apply(failover(CANONICAL, NAMESPACE, "front-home", "front", "primary"));
+        completes(in.primary, NAMESPACE, "front-home");
+        becomes(in.dr, "vm", "web-vm-1", volumes, "root logs");
+
+        in.primary.apply(both);
+        said(in.primary, "front", "ValidationFailed", "web-vm-2 runs on the standby site");
+        said(in.primary, "front", "ReadyForFailover", "True Ready");
+        in.primary.apply(failover(CANONICAL, NAMESPACE, "front-again", "front", "dr"));
+        completes(in.primary, NAMESPACE, "front-again");
+        said(in.dr, "front", "Synced", "True Copied 8 resources");
+        assertThat(field(in.dr, "vmi", "web-vm-2", "{.metadata.uid}")).isEqualTo(guest);
+
+        in.dr.ok(
+                "patch",
+                "vm",
+                "web-vm-2",
+                "-n",
+                NAMESPACE,
+                "--type=json",
+                "-p",
+                """
+                [{"op": "add", "path": "/spec/template/spec/volumes/-",
+                  "value": {"name": "typo", "persistentVolumeClaim": {"claimName": "typo"}}}]
+                """);
+        said(in.dr, "front", "Synced", "web-vm-2 keeps its previous definition");
+        in.dr.apply(
+                failover(CANONICAL, NAMESPACE, "front-now", "front", "primary")
+                        .replace("planned", "emergency"));
+        completes(in.dr, NAMESPACE, "front-now");
+        becomes(in.primary, "vmi", "web-vm-2", "{.status.phase}", "Running");
+    }
+
     private void change(String vm, String patch) {
         in.primary.ok("patch", "vm", vm, "-n", NAMESPACE, "--type=merge", "-p", patch);
     }

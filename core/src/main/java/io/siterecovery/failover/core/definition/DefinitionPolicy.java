@@ -23,6 +23,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +51,9 @@ public final class DefinitionPolicy {
 
         /** Report the finding and change nothing. */
         record Report(SyncProblem finding) implements Step {}
+
+        /** Keep the previous definition of a VM, because the new one could not start yet. */
+        record Defer(SyncProblem finding) implements Step {}
 
         record Create(ObjectNode copy) implements Step {}
 
@@ -143,6 +148,18 @@ public final class DefinitionPolicy {
             Optional<JsonNode> source,
             Optional<JsonNode> found,
             Optional<String> accepted) {
+        return step(pair, source, found, accepted, _ -> true);
+    }
+
+    /**
+     * @param isAvailable whether a VM at the other site can use an object
+     */
+    public Step step(
+            DefinitionPair pair,
+            Optional<JsonNode> source,
+            Optional<JsonNode> found,
+            Optional<String> accepted,
+            Predicate<ObjectRef> isAvailable) {
         ObjectRef id = pair.id();
         boolean prevents = !pair.optional();
         OutdatedDisks outdated = new OutdatedDisks(direction, correctsDrift);
@@ -232,7 +249,30 @@ public final class DefinitionPolicy {
             // to the volume that is reserved for it.
             wanted.withObject("/spec").remove("volumeName");
         }
-        return compare(pair, source.get(), found.get(), wanted, accepted);
+        Step step = compare(pair, source.get(), found.get(), wanted, accepted);
+        List<ObjectRef> missing =
+                step instanceof Step.Update update
+                                && update.patch().has("spec")
+                                && id.kind().equals(ResourceKind.VIRTUAL_MACHINE)
+                        ? new NewDependencies(source.get(), wanted, found.get())
+                                .missing(isAvailable)
+                        : List.of();
+        return missing.isEmpty() ? step : defer(id, missing);
+    }
+
+    /**
+     * An object that is not merely on its way has a finding of its own, which blocks planned
+     * failovers.
+     */
+    private Step defer(ObjectRef vm, List<ObjectRef> missing) {
+        String why =
+                "keeps its previous definition until %s can use %.500s"
+                        .formatted(
+                                direction.to(),
+                                missing.stream()
+                                        .map(ObjectRef::toString)
+                                        .collect(Collectors.joining(", ")));
+        return new Step.Defer(new SyncProblem.Missing(vm, why, false));
     }
 
     private Step compare(

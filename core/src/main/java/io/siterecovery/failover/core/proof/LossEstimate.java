@@ -67,7 +67,9 @@ public record LossEstimate(
      */
     public static LossEstimate of(
             Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
-        return worst(link -> of(rule, link), replication, source, target, now);
+        LossEstimate loss = worst(link -> of(rule, link), replication, source, target, now);
+        // A planned failover has verified that no disk is omitted.
+        return rule == Rule.P ? loss : loss.without(replication.omitted());
     }
 
     /**
@@ -79,11 +81,31 @@ public record LossEstimate(
         LossEstimate unknown =
                 new LossEstimate(Outcome.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
         return worst(
-                link -> link.drainsOnStop() ? unknown : of(rule, link),
-                replication,
-                source,
-                target,
-                now);
+                        link -> link.drainsOnStop() ? unknown : of(rule, link),
+                        replication,
+                        source,
+                        target,
+                        now)
+                .without(replication.omitted());
+    }
+
+    /**
+     * Nothing bounds the data on such disks. Their entries in {@code volumes} name no resource, so
+     * a later measurement of the other disks cannot settle the loss.
+     */
+    private LossEstimate without(List<GroupVolume> omitted) {
+        return omitted.isEmpty()
+                ? this
+                : new LossEstimate(
+                        Outcome.UNKNOWN,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Stream.concat(
+                                        volumes.stream(),
+                                        omitted.stream().map(disk -> label(disk) + disk.fault()))
+                                .toList(),
+                        countedBytes,
+                        Optional.empty());
     }
 
     private static LossEstimate worst(

@@ -92,6 +92,7 @@ public final class PlannedProof {
     private static List<ProofGap> each(
             Replication replication, Instant now, Consumer<VolumeProof> question) {
         ProofGaps gaps = new ProofGaps();
+        replication.omitted().forEach(disk -> gaps.add(disk.unresolved()));
         for (GroupVolume volume : replication.volumes()) {
             if (volume.resource().isEmpty()) {
                 gaps.add(volume.unresolved());

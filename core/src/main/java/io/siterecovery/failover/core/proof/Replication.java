@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param outOfService those of these nodes that are not Ready and have Kubernetes' taint {@code
  *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
  * @param ready those that are Ready, according to such an API server
+ * @param omitted disks that may hold data, and that their VM would start without after a failover
  */
 public record Replication(
         List<GroupVolume> volumes,
@@ -38,7 +39,8 @@ public record Replication(
         Set<String> removed,
         List<Host> unreportedPeers,
         Set<String> outOfService,
-        Set<String> ready) {
+        Set<String> ready,
+        List<GroupVolume> omitted) {
 
     public Replication {
         volumes = byResource(volumes);
@@ -47,6 +49,7 @@ public record Replication(
         unreportedPeers = List.copyOf(unreportedPeers);
         outOfService = Set.copyOf(outOfService);
         ready = Set.copyOf(ready);
+        omitted = List.copyOf(omitted);
     }
 
     public Replication(
@@ -54,7 +57,7 @@ public record Replication(
             List<NodeReport> reports,
             Set<String> removed,
             List<Host> unreportedPeers) {
-        this(volumes, reports, removed, unreportedPeers, Set.of(), Set.of());
+        this(volumes, reports, removed, unreportedPeers, Set.of(), Set.of(), List.of());
     }
 
     public Replication(List<GroupVolume> volumes, List<NodeReport> reports, Set<String> removed) {
@@ -241,7 +244,8 @@ public record Replication(
                         removed,
                         unreportedPeers,
                         outOfService,
-                        ready);
+                        ready,
+                        omitted.stream().filter(v -> !vms.contains(v.vm())).toList());
     }
 
     /** The nodes of both sites that have these disks, or that DRBD lists as peers. */
@@ -253,11 +257,17 @@ public record Replication(
     }
 
     public Replication withOutOfService(Set<String> nodes) {
-        return new Replication(volumes, reports, removed, unreportedPeers, nodes, ready);
+        return new Replication(volumes, reports, removed, unreportedPeers, nodes, ready, omitted);
+    }
+
+    public Replication withOmitted(List<GroupVolume> disks) {
+        return new Replication(
+                volumes, reports, removed, unreportedPeers, outOfService, ready, disks);
     }
 
     public Replication withReady(Set<String> nodes) {
-        return new Replication(volumes, reports, removed, unreportedPeers, outOfService, nodes);
+        return new Replication(
+                volumes, reports, removed, unreportedPeers, outOfService, nodes, omitted);
     }
 
     /** Names the disks in a resource by their PVCs and VMs, which users know. */
@@ -293,7 +303,8 @@ public record Replication(
                 removed,
                 unreportedPeers,
                 outOfService,
-                ready);
+                ready,
+                omitted.stream().filter(v -> vms.contains(v.vm())).toList());
     }
 
     /** All resources of the VMs that use this one. */

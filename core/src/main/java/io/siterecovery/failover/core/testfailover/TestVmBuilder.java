@@ -113,7 +113,7 @@ public final class TestVmBuilder {
         List<String> notes = new ArrayList<>();
         if (!localDiscs.isEmpty()) {
             notes.add(
-                    "started without unreplicated CD-ROMs and memory dumps (%.500s)"
+                    "started without unreplicated CD-ROMs, memory dumps or new disks (%.500s)"
                             .formatted(String.join(", ", localDiscs.stream().sorted().toList())));
         }
         if (keepsState && disks.stream().allMatch(pvc -> pvc.stateOf() == null)) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,23 @@ class LossEstimateTest {
                 LossEstimate.afterPromotion(Rule.R, layout.replication(), SOURCE, TARGET, NOW);
         assertThat(loss.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(loss.inSyncAt()).isEmpty();
+    }
+
+    @Test
+    void a_disk_that_the_vm_starts_without_makes_the_loss_unknown() {
+        Replication replication =
+                stopped("a1 b1")
+                        .replication()
+                        .withOmitted(
+                                List.of(
+                                        new GroupVolume(
+                                                "vm", "logs", Optional.empty(), 0, "not there")));
+
+        LossEstimate loss = LossEstimate.of(Rule.R, replication, SOURCE, TARGET, NOW);
+
+        assertThat(loss.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(loss.volumes()).contains("logs (): not there");
+        assertThat(replication.without(Set.of("vm")).omitted()).isEmpty();
     }
 
     @Test

@@ -173,9 +173,15 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                     "VM %s: disk %s cannot be replicated and will be empty after a failover"
                             .formatted(member.name(), disk));
         }
+        List<String> discs =
+                Optional.ofNullable(vm.definition())
+                        .map(VirtualMachineDefinition::discs)
+                        .orElse(List.of());
         for (String disc : new TreeSet<>(member.localDiscs())) {
             warnings.add(
-                    "VM %s: PVC %s is a CD-ROM or memory dump and is not replicated; after a failover the VM starts without it"
+                    (discs.contains(disc)
+                                    ? "VM %s: PVC %s is a CD-ROM or memory dump and is not replicated; after a failover the VM starts without it"
+                                    : "VM %s: PVC %s is not bound yet; until it is, the VM fails over without this disk")
                             .formatted(member.name(), disc));
         }
         VirtualMachineDefinition definition = vm.definition();

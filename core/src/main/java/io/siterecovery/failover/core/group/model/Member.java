@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  *
  * @param takenBy the other group to which this VM belongs
  * @param demand what the VM needs of the site's nodes; empty if it does not exist there
- * @param localDiscs PersistentVolumeClaims of the VM's CDs and memory dumps that only this site
- *     has; {@code disks} does not contain them
+ * @param localDiscs PersistentVolumeClaims of the VM's CDs, memory dumps and unprovisioned new
+ *     disks that only this site has; {@code disks} does not contain them
  */
 public record Member(
         String name,
@@ -194,6 +194,11 @@ public record Member(
 
         public boolean attached() {
             return !attachments.isEmpty();
+        }
+
+        /** Whether the PVC has or names a volume, so that the disk may hold data. */
+        public boolean hasVolume() {
+            return pv.isPresent() || pvc.map(PersistentVolumeClaimFact::volumeName).isPresent();
         }
 
         public Disk notAttachedTo(Set<String> hosts) {
