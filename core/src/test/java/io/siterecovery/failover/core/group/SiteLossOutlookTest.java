@@ -11,11 +11,13 @@ import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.group.status.SiteLossConditions;
 import io.siterecovery.failover.core.group.status.SiteLossOutlook;
 import io.siterecovery.failover.core.proof.Layout;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus.LastContact;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -226,6 +228,23 @@ class SiteLossOutlookTest extends GroupScene {
         replication = new Layout("a1 a2:tb b1").replication();
         assertThat(new GroupReport(observe()).preflightInput(Optional.of(TARGET), true).remarks())
                 .anyMatch(remark -> remark.contains("can be recovered after confirmation: vm"));
+    }
+
+    @Test
+    void a_disk_that_the_standby_vm_lacks_is_data_at_risk_and_blocks_a_planned_failover() {
+        replication =
+                new Layout("a1 b1 t1:tb")
+                        .replication()
+                        .withOmitted(
+                                List.of(
+                                        new GroupVolume(
+                                                "vm", "logs", Optional.empty(), 0, "not there")));
+
+        Condition emergency = condition(statuses().getLast(), "ReadyForEmergency");
+        assertThat(emergency.reason()).isEqualTo("DataAtRisk");
+        assertThat(emergency.message()).contains("PVC logs");
+        assertThat(condition(statuses().getLast(), "ReadyForFailover").message())
+                .contains("disk logs of VM vm");
     }
 
     private Condition ready(Layout layout) {

@@ -188,6 +188,7 @@ public final class GroupReport {
         List<MissingPrerequisite> missing = new ArrayList<>();
         target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
         if (!emergency) {
+            missing.addAll(startResources.omittedDisks());
             target.map(syncState().found()::preventing)
                     .ifPresent(
                             all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));

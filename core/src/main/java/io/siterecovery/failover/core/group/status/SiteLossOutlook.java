@@ -87,7 +87,10 @@ public final class SiteLossOutlook {
     @Nullable DataAtRisk dataAtRisk(@Nullable DataAtRisk before) {
         return replication.volumes().isEmpty()
                 ? null
-                : DataLossExposure.of(resources, unresolved().findAny().isEmpty(), before);
+                : DataLossExposure.of(
+                        resources,
+                        unresolved().findAny().isEmpty() && replication.omitted().isEmpty(),
+                        before);
     }
 
     Map<String, ResourceOutlook> byPvc() {
@@ -166,6 +169,9 @@ public final class SiteLossOutlook {
                         ? Forecast.of(Emergency.CONFIRMATION_NEEDED, "no disks, so no quorum")
                         : Forecast.of(Emergency.UNATTENDED, ""));
         resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.emergency())));
+        for (GroupVolume disk : replication.omitted()) {
+            vms.add(Set.of(disk.vm()), Forecast.of(Emergency.DATA_AT_RISK, why(disk)));
+        }
         MismatchedVolumes.of(replication)
                 .forEach(
                         gap ->

@@ -25,6 +25,16 @@ record StartResources(GroupObservation observed) {
                 .toList();
     }
 
+    /** The disks that a planned failover would leave behind. */
+    List<MissingPrerequisite> omittedDisks() {
+        return observed.replication().omitted().stream()
+                .map(
+                        disk ->
+                                new MissingPrerequisite(
+                                        Optional.of(disk.vm()), disk.describe(), false))
+                .toList();
+    }
+
     private MissingPrerequisite lacking(Member member, String what) {
         boolean nowhere =
                 observed.sites().stream()
