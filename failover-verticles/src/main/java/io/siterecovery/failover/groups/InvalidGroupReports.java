@@ -8,6 +8,7 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.Selection;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileLoop;
@@ -95,7 +96,7 @@ public final class InvalidGroupReports implements Capability {
                                         invalid.object().meta().resourceVersion(),
                                         GroupReport.ofInvalid(
                                                 group,
-                                                invalid.why(),
+                                                why(invalid),
                                                 unprotected(invalid),
                                                 invalid.object().meta().generation(),
                                                 runtime.now()))));
@@ -107,13 +108,20 @@ public final class InvalidGroupReports implements Capability {
 
     /** Why the VMs that a group without members selects have not joined it. */
     private List<UnprotectedVm> unprotected(InvalidGroup invalid) {
+        return selection(invalid).refused().stream().limit(UnprotectedVm.MAX_ENTRIES).toList();
+    }
+
+    private String why(InvalidGroup invalid) {
+        String whyNone = selection(invalid).whyNone();
+        return whyNone.isEmpty() ? invalid.why() : invalid.why() + ". " + whyNone;
+    }
+
+    private Selection selection(InvalidGroup invalid) {
         String namespace =
                 invalid.cluster().isPresent()
                         ? invalid.namespace()
                         : invalid.object().spec().at("/selector/namespace").asText();
-        return network.selection(new GroupId(namespace, invalid.name())).refused().stream()
-                .limit(UnprotectedVm.MAX_ENTRIES)
-                .toList();
+        return network.selection(new GroupId(namespace, invalid.name()));
     }
 
     private boolean isReported(InvalidGroup invalid) {
@@ -137,7 +145,7 @@ public final class InvalidGroupReports implements Capability {
         for (JsonNode condition : invalid.object().status().path("conditions")) {
             if (condition.path("type").asText().equals("ValidationFailed")) {
                 return condition.path("status").asText().equals("True")
-                        && condition.path("message").asText().equals(invalid.why())
+                        && condition.path("message").asText().equals(why(invalid))
                         && condition.path("observedGeneration").asLong()
                                 == invalid.object().meta().generation();
             }

@@ -13,7 +13,6 @@ import io.siterecovery.model.VmSelector;
 import io.siterecovery.platform.Tenant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -100,8 +99,7 @@ public final class InvalidGroups {
                     own == null && selected == null
                             ? "spec.selector.namespace: is required for a group defined in "
                                     + tenant.namespace()
-                            : "spec.selector: no VM has joined the group yet. To see why, run: pgctl list unprotected -n "
-                                    + Objects.requireNonNullElse(own, selected));
+                            : "spec.selector: no VM has joined the group yet");
         }
         if (selected != null
                 && (own != null ? !selected.equals(own) : !tenant.ownsNamespace(selected))) {

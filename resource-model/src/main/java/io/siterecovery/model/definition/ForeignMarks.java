@@ -101,6 +101,11 @@ public final class ForeignMarks {
                         .anyMatch(marks -> FILLED.stream().anyMatch(marks::has));
     }
 
+    /** Whether copies lack this label or annotation. */
+    public static boolean isNotCopied(String key) {
+        return isOwnership(key) || isOfCluster(key);
+    }
+
     /** Whether an installer or operator knows by this mark what it owns. */
     static boolean isOwnership(String key) {
         return isFormerOwnership(key) || startsWithAny(key, OWNERSHIP_SINCE_8);

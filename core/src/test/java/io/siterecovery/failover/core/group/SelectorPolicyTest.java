@@ -111,6 +111,35 @@ class SelectorPolicyTest extends NetworkScene {
         assertThat(decide()).isEmpty();
     }
 
+    @Test
+    void a_copy_is_not_reported_for_a_label_that_copies_never_get() {
+        String original = "{metadata: {name: vm, labels: {app.kubernetes.io/instance: %s}}}";
+        selectors.put(
+                GROUP, new VmSelector(null, Map.of("app.kubernetes.io/instance", "shop"), null));
+        members = List.of(new ProtectionGroupSpec.Member("vm", null, null, null));
+        source.vmAnnotations.put(ApiGroups.COPY_OF, "x");
+
+        put(Fixtures.TARGET, ResourceKind.VIRTUAL_MACHINE, original.formatted("shop"));
+        assertThat(decide().orElseThrow().selection().unmatched()).isEmpty();
+
+        put(Fixtures.TARGET, ResourceKind.VIRTUAL_MACHINE, original.formatted("bank"));
+        assertThat(decide().orElseThrow().selection().unmatched()).containsExactly("vm");
+    }
+
+    @Test
+    void an_empty_group_advises_the_list_of_unprotected_vms_only_if_that_has_the_reason() {
+        room = 0;
+        assertThat(decide().orElseThrow().selection().whyNone()).contains("pgctl list unprotected");
+
+        inOtherGroup = true;
+        assertThat(decide().orElseThrow().selection().whyNone())
+                .contains("VM vm, which belongs to another group");
+
+        label("other");
+        assertThat(decide().orElseThrow().selection().whyNone())
+                .startsWith("No VirtualMachine on cluster1");
+    }
+
     private void assertRefused(String reason) {
         SelectorPolicy.Decision decision = decide().orElseThrow();
         assertThat(decision.add()).isEmpty();

@@ -1,6 +1,8 @@
 package io.siterecovery.failover.core.group.membership;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -18,6 +20,7 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.UnprotectedVm;
 import io.siterecovery.model.VmSelector;
 import io.siterecovery.model.crd.Names;
+import io.siterecovery.model.definition.ForeignMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,9 +122,68 @@ public record SelectorPolicy(
                 }
             }
         }
+        String whyNone = members.isEmpty() && add.isEmpty() ? whyNone(site, matching, refused) : "";
         members.removeAll(Set.copyOf(matching));
-        members.removeIf(vm -> vms.apply(site.cluster()).get(vm).isEmpty());
-        return new Decision(add, new Selection(refused, List.copyOf(members)));
+        members.removeIf(vm -> !isUnmatched(site, selector, vm));
+        return new Decision(add, new Selection(refused, List.copyOf(members), whyNone));
+    }
+
+    private String whyNone(Site site, List<String> matching, List<UnprotectedVm> refused) {
+        if (!refused.isEmpty()) {
+            return "To see why, run: pgctl list unprotected -n " + observed.group().namespace();
+        }
+        if (matching.isEmpty()) {
+            return "No VirtualMachine on %s has matching labels. Label the VMs, or correct the selector"
+                    .formatted(site.cluster());
+        }
+        return matching.stream()
+                .filter(isInOtherGroup)
+                .findFirst()
+                .map(
+                        "It matches VM %s, which belongs to another group. Remove the VM from that group, or correct the selector"
+                                ::formatted)
+                .orElse(
+                        "The VMs that it matches are exempt, are copies, are being deleted, or have not left another group yet. List them in spec.virtualMachines, or correct the selector");
+    }
+
+    /**
+     * Whether a member is known not to match. A copy lacks the labels of GitOps tools and
+     * installers, so those are read from its original.
+     */
+    private boolean isUnmatched(Site site, JsonNode selector, String vm) {
+        Optional<JsonNode> own = labels(site.cluster(), vm);
+        boolean isCopy =
+                site.member(vm)
+                        .flatMap(Member::vm)
+                        .filter(fact -> fact.meta().annotations().containsKey(ApiGroups.COPY_OF))
+                        .isPresent();
+        List<String> stripped =
+                Stream.concat(
+                                selector.path("matchLabels")
+                                        .propertyStream()
+                                        .map(Map.Entry::getKey),
+                                selector.path("matchExpressions")
+                                        .valueStream()
+                                        .map(one -> one.path("key").asText()))
+                        .filter(ForeignMarks::isNotCopied)
+                        .toList();
+        if (own.isEmpty() || !isCopy || stripped.isEmpty()) {
+            return own.isPresent();
+        }
+        Optional<JsonNode> original = labels(observed.otherThan(site.cluster()), vm);
+        if (original.isEmpty()) {
+            return false;
+        }
+        ObjectNode all = JsonNodeFactory.instance.objectNode();
+        own.get().forEachEntry(all::set);
+        stripped.stream()
+                .filter(original.get()::has)
+                .forEach(key -> all.set(key, original.get().get(key)));
+        return !VmSelector.matches(selector, all);
+    }
+
+    private Optional<JsonNode> labels(ClusterId site, String vm) {
+        return vms.apply(site).get(vm).map(object -> object.at("/metadata/labels"));
     }
 
     /** A copy never matches, unless it still has this group's fencing token. */

@@ -8,9 +8,10 @@ import java.util.List;
  *
  * @param refused VMs that match, and were not added
  * @param unmatched members that do not match
+ * @param whyNone for a group without members, why no VM has joined and what to do; otherwise empty
  */
-public record Selection(List<UnprotectedVm> refused, List<String> unmatched) {
-    public static final Selection NONE = new Selection(List.of(), List.of());
+public record Selection(List<UnprotectedVm> refused, List<String> unmatched, String whyNone) {
+    public static final Selection NONE = new Selection(List.of(), List.of(), "");
 
     public List<String> warnings() {
         return unmatched.stream()
