@@ -1104,6 +1104,9 @@ components:
         ownPreferences:
           type: "boolean"
           description: "True if the user has given the VM scheduling preferences"
+        managedBy:
+          type: "string"
+          description: "Kind and name of the object that creates and deletes the VM, such as a pool; absent if there is none"
     Need:
       type: "object"
       description: "An object that a VM refers to."

@@ -84,7 +84,8 @@ public final class Projections {
         ObjectMeta meta = meta(kind, object);
         Tree tree = new Tree(object.getAdditionalProperties());
         return switch (kind.shape()) {
-            case VIRTUAL_MACHINE -> virtualMachine(meta, tree, definitionOfVm(object));
+            case VIRTUAL_MACHINE ->
+                    virtualMachine(meta, tree, definitionOfVm(object), managedBy(object));
             case VIRTUAL_MACHINE_INSTANCE ->
                     new VirtualMachineInstanceFact(
                             meta,
@@ -185,7 +186,8 @@ public final class Projections {
                 .textOr("");
     }
 
-    private static VirtualMachineFact virtualMachine(ObjectMeta meta, Tree vm, ObjectNode object) {
+    private static VirtualMachineFact virtualMachine(
+            ObjectMeta meta, Tree vm, ObjectNode object, @Nullable String managedBy) {
         Map<String, String> migrated = VolumeMigration.formerClaims(object);
         List<String> claims = new ArrayList<>();
         List<String> unprotectable = new ArrayList<>();
@@ -216,7 +218,7 @@ public final class Projections {
                 claims,
                 unprotectable,
                 vm.at("status", "printableStatus").text(),
-                definition(vm, object),
+                definition(vm, object, managedBy),
                 problem(vm),
                 VolumeMigration.isRunning(object) ? "volume migration" : lockedBy(vm.at("status")),
                 VmRequests.hasStart(vm) ? true : null,
@@ -261,7 +263,8 @@ public final class Projections {
         return definition;
     }
 
-    private static VirtualMachineDefinition definition(Tree vm, ObjectNode definition) {
+    private static VirtualMachineDefinition definition(
+            Tree vm, ObjectNode definition, @Nullable String managedBy) {
         List<String> open = new ArrayList<>();
         JsonNode domain = definition.at("/spec/template/spec/domain");
         for (JsonNode nic : domain.at("/devices/interfaces")) {
@@ -284,7 +287,20 @@ public final class Projections {
                         vm.at("spec", "template", "spec"), new PodAffinity(definition)),
                 discs(definition.at("/spec/template/spec")),
                 ReplicaAffinity.weights(definition),
-                ReplicaAffinity.hasOwnPreferences(definition) ? true : null);
+                ReplicaAffinity.hasOwnPreferences(definition) ? true : null,
+                managedBy);
+    }
+
+    /** Cluster API sets only labels, because its objects may be on another cluster. */
+    private static @Nullable String managedBy(GenericKubernetesResource vm) {
+        String machine =
+                orEmpty(vm.getMetadata().getLabels())
+                        .get("capk.cluster.x-k8s.io/kubevirt-machine-name");
+        return orEmpty(vm.getMetadata().getOwnerReferences()).stream()
+                .filter(owner -> Boolean.TRUE.equals(owner.getController()))
+                .findFirst()
+                .map(owner -> "%.63s %.253s".formatted(owner.getKind(), owner.getName()))
+                .orElse(machine == null ? null : "KubevirtMachine " + machine);
     }
 
     private static boolean lacksIdentity(JsonNode firmware) {

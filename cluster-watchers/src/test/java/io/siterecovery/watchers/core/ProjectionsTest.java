@@ -22,8 +22,10 @@ import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares short objects of the API (YAML) with their published facts (JSON). */
@@ -247,6 +249,26 @@ class ProjectionsTest {
                                 WatchedKind.of(ResourceKind.SECRET),
                                 "{data: {password: aGVsbG8=}}");
         assertThat(new String(EventCodec.encode(secret), UTF_8)).doesNotContain("aGVsbG8");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ownerReferences: [{kind: VirtualMachinePool, name: web, controller: true}] | VirtualMachinePool web",
+                "labels: {capk.cluster.x-k8s.io/kubevirt-machine-name: m1} | KubevirtMachine m1",
+                "labels: {app: web} |"
+            })
+    void a_vm_names_the_controller_that_manages_it(String metadata, @Nullable String expected)
+            throws Exception {
+        GenericKubernetesResource vm =
+                YAML.readValue(
+                        "metadata: {name: n, %s}".formatted(metadata),
+                        GenericKubernetesResource.class);
+
+        var fact = (VirtualMachineFact) Projections.project(WatchedKind.VIRTUAL_MACHINE, vm);
+
+        assertThat(Objects.requireNonNull(fact.definition()).managedBy()).isEqualTo(expected);
     }
 
     private static VirtualMachineDefinition definition(String vm) throws Exception {

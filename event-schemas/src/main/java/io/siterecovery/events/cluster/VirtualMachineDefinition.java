@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicaAffinity weights of the nodes that Site Recovery has made the VM prefer at this
  *     site, which the digest ignores; absent if there are none
  * @param ownPreferences true if the user has given the VM scheduling preferences
+ * @param managedBy kind and name of the object that creates and deletes the VM, such as a pool;
+ *     absent if there is none
  */
 public record VirtualMachineDefinition(
         String digest,
@@ -35,7 +37,33 @@ public record VirtualMachineDefinition(
         @Nullable HostNeeds host,
         @Nullable List<String> discs,
         @Nullable Map<String, Integer> replicaAffinity,
-        @Nullable Boolean ownPreferences) {
+        @Nullable Boolean ownPreferences,
+        @Nullable String managedBy) {
+
+    public VirtualMachineDefinition(
+            String digest,
+            List<Need> needs,
+            List<String> openInterfaces,
+            boolean keepsState,
+            @Nullable Boolean openFirmware,
+            @Nullable List<String> nodes,
+            @Nullable HostNeeds host,
+            @Nullable List<String> discs,
+            @Nullable Map<String, Integer> replicaAffinity,
+            @Nullable Boolean ownPreferences) {
+        this(
+                digest,
+                needs,
+                openInterfaces,
+                keepsState,
+                openFirmware,
+                nodes,
+                host,
+                discs,
+                replicaAffinity,
+                ownPreferences,
+                null);
+    }
 
     public VirtualMachineDefinition(
             String digest,
@@ -55,6 +83,7 @@ public record VirtualMachineDefinition(
                 nodes,
                 host,
                 discs,
+                null,
                 null,
                 null);
     }

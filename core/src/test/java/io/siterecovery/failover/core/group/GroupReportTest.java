@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
@@ -221,6 +222,29 @@ class GroupReportTest extends GroupScene {
         assertThat(member()).isEqualTo("Stopped CrashLoopBackOff");
         source.vmRuns = false;
         assertThat(member()).isEqualTo("Stopped null");
+    }
+
+    @Test
+    void a_vm_that_a_pool_manages_at_either_site_gets_a_warning() {
+        settled();
+        target.vmDefinition =
+                new VirtualMachineDefinition(
+                        "d",
+                        List.of(),
+                        List.of(),
+                        false,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        "VirtualMachinePool web");
+
+        assertThat(statuses().getFirst().status().warnings())
+                .anyMatch(
+                        warning ->
+                                warning.startsWith("VM vm is managed by VirtualMachinePool web"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
@@ -72,6 +73,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                     .ifPresent(
                             vm -> {
                                 disksAsPrimary(member, vm, replicated, faults, warnings);
+                                managedByOthers(replicated.seen(), member).ifPresent(warnings::add);
                                 if (neverRan.test(member)) {
                                     faults.add(
                                             ("VM %s is not running on %s, so it is not protected. To protect"
@@ -152,6 +154,25 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
             }
             classFits(member, disk, replicated, faults, warnings);
         }
+    }
+
+    /** A copy has no owner, so the VM at the standby site counts too. */
+    private static Optional<String> managedByOthers(GroupObservation observed, Member member) {
+        return observed.sites().stream()
+                .flatMap(
+                        site ->
+                                site
+                                        .member(member.name())
+                                        .flatMap(Member::vm)
+                                        .map(VirtualMachineFact::definition)
+                                        .map(VirtualMachineDefinition::managedBy)
+                                        .stream())
+                .findFirst()
+                .map(
+                        owner ->
+                                ("VM %s is managed by %s, which does not fail over and may delete or replace the VM."
+                                                + " Pause that controller before a failover")
+                                        .formatted(member.name(), owner));
     }
 
     private static Optional<VirtualMachineFact> exists(
