@@ -24,6 +24,8 @@ public final class DiskWrites implements WriteLog {
     private final Map<String, Guest> guests = new HashMap<>();
     private final Map<String, Long> written = new HashMap<>();
     private final Map<String, Long> content = new HashMap<>();
+    private final Map<String, Set<String>> lastDisks = new HashMap<>();
+    private final Map<String, String> copies = new HashMap<>();
     private final List<String> lost = new ArrayList<>();
     private final Supplier<List<String>> lostByDrbd;
 
@@ -40,7 +42,9 @@ public final class DiskWrites implements WriteLog {
         }
         account(vm);
         long all = written.getOrDefault(vm, 0L);
-        for (String disk : disks) {
+        Set<String> before = lastDisks.put(vm, disks);
+        // A disk that is added to all earlier ones never had their writes.
+        for (String disk : before != null && disks.containsAll(before) ? before : disks) {
             long has = content.getOrDefault(disk, 0L);
             if (has < all) {
                 lost.add("%s started on %s with write %d of %d".formatted(vm, disk, has, all));
@@ -49,6 +53,14 @@ public final class DiskWrites implements WriteLog {
         // The copy of a VM continues from its snapshot.
         disks.forEach(disk -> written.merge(vm, content.getOrDefault(disk, 0L), Math::max));
         guests.put(vm, new Guest(disks, System.nanoTime(), site));
+    }
+
+    @Override
+    public synchronized void copied(String vm, String identity) {
+        if (!identity.equals(copies.put(vm, identity))) {
+            guests.remove(vm);
+            written.remove(vm);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
 import io.siterecovery.sandbox.players.Disk.DrbdVolume;
 import java.io.IOException;
@@ -123,6 +124,11 @@ final class VolumeAttacher {
 
     /** The guest writes to its disks from now on. */
     void used(VmKey vm, List<Disk> disks, String node) {
+        disks.stream()
+                .map(disk -> disk.claim().getMetadata())
+                .filter(pvc -> pvc.getLabels().containsKey(ApiGroups.TEST_LABEL))
+                .findFirst()
+                .ifPresent(pvc -> drbd.writes().copied(vm.toString(), pvc.getUid()));
         String site = drbd.siteOf(node).orElse("");
         drbd.writes()
                 .opened(

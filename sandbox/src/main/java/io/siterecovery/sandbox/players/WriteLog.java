@@ -16,6 +16,13 @@ public interface WriteLog {
      */
     void opened(String vm, String node, List<String> disks, Object site);
 
+    /**
+     * The VM is a copy for a test failover. It does not continue an earlier copy of the same name.
+     *
+     * @param identity differs between tests
+     */
+    default void copied(String vm, String identity) {}
+
     /** A site that returns may clean up a VM that runs at the other one, which changes nothing. */
     void closed(String vm, Object site);
 

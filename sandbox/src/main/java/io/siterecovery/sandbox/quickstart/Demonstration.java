@@ -28,7 +28,7 @@ record Demonstration(
         WatchReports groups = new WatchReports();
         watchGroups(groups, plan);
         apply(kubectl, plan);
-        new GroupWait(groups, progress).until(plan, GROUPS_READY);
+        new GroupWait(groups, progress).until(plan, world.processes().deadline(GROUPS_READY));
         progress.log("ready in %.1f s", ProgressPrinter.seconds(progress.sinceStart()));
 
         WatchReports sightings = new WatchReports();
@@ -39,7 +39,9 @@ record Demonstration(
         progress.line("%s", kubectl.run("apply", "-f", manifest.toString()));
         Outcome outcome =
                 new FailoverWatch(plan.move(), sightings, progress)
-                        .follow(FAILOVER_END.plus(options.longestDelay()));
+                        .follow(
+                                world.processes()
+                                        .deadline(FAILOVER_END.plus(options.longestDelay())));
         new Summary(plan, page, options, state, progress).print(outcome);
         return outcome.completed();
     }

@@ -41,13 +41,14 @@ final class FailoverWatch {
     }
 
     /** The result, or the last observed status if the deadline passes. */
-    Outcome follow(Duration deadline) {
-        long end = WatchReports.in(deadline);
+    Outcome follow(ProgressDeadline deadline) {
+
         while (true) {
-            Optional<Observation> next = sightings.next(end);
+            Optional<Observation> next = sightings.next(deadline);
             if (next.isEmpty()) {
                 String message =
-                        "timed out after %d s; %s".formatted(deadline.toSeconds(), lastStatus);
+                        "timed out after %d s; %s"
+                                .formatted(deadline.waited().toSeconds(), lastStatus);
                 return new Outcome(false, message, sinceBegin(System.nanoTime()), steps);
             }
             Observation seen = next.get();

@@ -3,7 +3,6 @@ package io.siterecovery.sandbox.quickstart;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.sandbox.quickstart.Plan.Group;
 import io.siterecovery.sandbox.quickstart.WatchReports.Observation;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,16 +22,17 @@ final class GroupWait {
     /**
      * @throws QuickstartFailure if a group is not ready by then; the message has its last state
      */
-    void until(Plan plan, Duration deadline) {
+    void until(Plan plan, ProgressDeadline deadline) {
         for (Group group : plan.groups()) {
             missing.put(key(group), "has no status yet: is the control plane running?");
         }
-        long end = WatchReports.in(deadline);
+
         while (!missing.isEmpty()) {
-            Optional<Observation> next = sightings.next(end);
+            Optional<Observation> next = sightings.next(deadline);
             if (next.isEmpty()) {
                 throw new QuickstartFailure(
-                        "not ready after %d s: %s".formatted(deadline.toSeconds(), missing));
+                        "not ready after %d s: %s"
+                                .formatted(deadline.waited().toSeconds(), missing));
             }
             plan.groups().forEach(group -> observe(group, next.get()));
         }

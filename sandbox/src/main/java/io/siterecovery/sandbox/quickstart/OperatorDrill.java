@@ -133,7 +133,9 @@ record OperatorDrill(
         WatchReports reports = new WatchReports();
         cleanup.hold(reports.watch(world.api(Role.PRIMARY), move.kind(), GROUP.namespace()));
         apply(Role.PRIMARY, name + ".yaml", move.manifest());
-        Outcome outcome = new FailoverWatch(move, reports, progress).follow(STEP_LIMIT);
+        Outcome outcome =
+                new FailoverWatch(move, reports, progress)
+                        .follow(world.processes().deadline(STEP_LIMIT));
         if (!outcome.completed()) {
             throw new QuickstartFailure("the %s failed: %s".formatted(name, outcome.message()));
         }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param url of the tenant-manager, as in {@code http://127.0.0.1:8081}
  */
-record PlatformAdmin(String url, String token, SiteApi quorum) {
+record PlatformAdmin(
+        String url, String token, SiteApi quorum, Function<Duration, ProgressDeadline> deadlines) {
 
     /** The platform's own namespace. */
     static final String NAMESPACE = "site-recovery";
@@ -141,6 +143,7 @@ record PlatformAdmin(String url, String token, SiteApi quorum) {
                 HttpRequest.newBuilder(URI.create(url + "/api/v1/deployments"))
                         .header("Authorization", "Bearer " + token)
                         .header("Content-Type", "application/json")
+                        .timeout(DEADLINE)
                         .POST(BodyPublishers.ofString(order.toString()))
                         .build();
         try {
@@ -161,9 +164,9 @@ record PlatformAdmin(String url, String token, SiteApi quorum) {
         }
     }
 
-    private static JsonNode until(String what, Supplier<Optional<JsonNode>> condition) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
-        while (System.nanoTime() < end) {
+    private JsonNode until(String what, Supplier<Optional<JsonNode>> condition) {
+        ProgressDeadline deadline = deadlines.apply(DEADLINE);
+        while (!deadline.hasPassed()) {
             Optional<JsonNode> found = condition.get();
             if (found.isPresent()) {
                 return found.get();
@@ -173,6 +176,6 @@ record PlatformAdmin(String url, String token, SiteApi quorum) {
                     .join();
         }
         throw new QuickstartFailure(
-                "timed out after " + DEADLINE.toSeconds() + " s waiting for " + what);
+                "timed out after " + deadline.waited().toSeconds() + " s waiting for " + what);
     }
 }

@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The product's processes in a world: control planes, the tenant-manager and Site Manager. */
@@ -81,7 +83,7 @@ final class ProductProcesses {
         String url = "http://127.0.0.1:" + port;
         String token = PlatformAdmin.token(quorum, PlatformAdmin.ADMINISTRATOR);
         state.write("platform-admin.token", token);
-        PlatformAdmin administrator = new PlatformAdmin(url, token, quorum);
+        PlatformAdmin administrator = new PlatformAdmin(url, token, quorum, this::deadline);
         admin = administrator;
         progress.log(
                 "tenant-manager: process %d, API on %s/api/v1, log %s",
@@ -146,6 +148,14 @@ final class ProductProcesses {
     /** For example {@code http://127.0.0.1:8081}. Available only in onboarded worlds. */
     String onboardingApi() {
         return Objects.requireNonNull(admin).url();
+    }
+
+    /** For a wait that depends on the services that have been started. */
+    ProgressDeadline deadline(Duration idleLimit) {
+        return new ProgressDeadline(
+                idleLimit,
+                Stream.concat(Stream.ofNullable(tenantManager), Stream.ofNullable(controlPlane))
+                        .toList());
     }
 
     ServiceProcess tenantManager() {

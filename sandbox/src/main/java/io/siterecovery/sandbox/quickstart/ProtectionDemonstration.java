@@ -59,12 +59,14 @@ record ProtectionDemonstration(
         WatchReports groups = new WatchReports();
         cleanup.hold(groups.watch(primary, GROUP.kind(), GROUP.namespace()));
         apply(Role.PRIMARY, "group.yaml", GROUP.manifest());
-        new GroupWait(groups, progress).until(new Plan(List.of(GROUP), move), MAX);
+        new GroupWait(groups, progress)
+                .until(new Plan(List.of(GROUP), move), world.processes().deadline(MAX));
         WatchReports moves = new WatchReports();
         cleanup.hold(moves.watch(primary, move.kind(), GROUP.namespace()));
         cleanup.hold(moves.watch(world.api(Role.QUORUM), move.kind(), NAMESPACE));
         apply(Role.PRIMARY, "failover.yaml", move.manifest());
-        Outcome outcome = new FailoverWatch(move, moves, progress).follow(MAX);
+        Outcome outcome =
+                new FailoverWatch(move, moves, progress).follow(world.processes().deadline(MAX));
         progress.line(
                 "failover %s after %.2f s: %s",
                 outcome.completed() ? "completed" : "failed",
@@ -83,7 +85,7 @@ record ProtectionDemonstration(
     }
 
     private boolean follow(WatchReports reports) {
-        long end = WatchReports.in(MAX);
+        ProgressDeadline end = world.processes().deadline(MAX);
         String shown = "";
         while (true) {
             Optional<Observation> next = reports.next(end);

@@ -25,7 +25,7 @@ public final class ServiceProcess implements AutoCloseable {
     private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
     private static final int EARLY_ENDS = 3;
     private static final int SIGNAL_EXIT = 128;
-    private static final Duration EARLY = Duration.ofSeconds(10);
+    private static final Duration EARLY = Duration.ofSeconds(30);
 
     private final Path program;
     private final List<String> command;
@@ -83,6 +83,13 @@ public final class ServiceProcess implements AutoCloseable {
     /** The port of {@code /readyz} and {@code /metrics} on 127.0.0.1. */
     public int port() {
         return Integer.parseInt(environment.getOrDefault(PORT, ""));
+    }
+
+    synchronized void requireRestartable() {
+        if (earlyEnds >= EARLY_ENDS) {
+            throw new QuickstartFailure(
+                    "%s cannot start: see %s".formatted(program.getFileName(), log));
+        }
     }
 
     /** Kills the process. It is not started again before {@link #revive}. */

@@ -31,6 +31,8 @@ final class WatchReports {
         }
     }
 
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
     private final LinkedBlockingQueue<Observation> queue = new LinkedBlockingQueue<>();
 
     /** Reports every object of a kind in a namespace from now on. */
@@ -44,18 +46,20 @@ final class WatchReports {
     }
 
     /** The next report; empty if there is none before the deadline. */
-    Optional<Observation> next(long deadlineNanoTime) {
+    Optional<Observation> next(ProgressDeadline deadline) {
         try {
-            long left = Math.max(0, deadlineNanoTime - System.nanoTime());
-            return Optional.ofNullable(queue.poll(left, TimeUnit.NANOSECONDS));
+            do {
+                Observation next = queue.poll(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                if (next != null) {
+                    deadline.progressed();
+                    return deadline.hasPassed() ? Optional.empty() : Optional.of(next);
+                }
+            } while (!deadline.hasPassed());
+            return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new QuickstartFailure("interrupted", e);
         }
-    }
-
-    static long in(Duration time) {
-        return System.nanoTime() + time.toNanos();
     }
 
     private final class Reporter implements Follower {

@@ -13,8 +13,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +99,11 @@ class FailoverWatchTest {
     private Outcome follow() {
         ProgressPrinter progress =
                 new ProgressPrinter(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        return new FailoverWatch(plan.move(), sightings, progress).follow(Duration.ofMillis(50));
+        AtomicLong ticks = new AtomicLong();
+        return new FailoverWatch(plan.move(), sightings, progress)
+                .follow(
+                        new ProgressDeadline(
+                                Duration.ofNanos(10), List.of(), ticks::incrementAndGet));
     }
 
     private String text() {

@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.quickstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +66,8 @@ class ServiceProcessTest {
                             () ->
                                     printed.toString(StandardCharsets.UTF_8)
                                             .contains("3 times in a row: see " + process.log()));
+            assertThatThrownBy(new ProgressDeadline(SOON, List.of(process))::hasPassed)
+                    .hasMessage("control-plane cannot start: see " + process.log());
         }
     }
 
