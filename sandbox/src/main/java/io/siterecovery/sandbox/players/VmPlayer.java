@@ -178,6 +178,10 @@ final class VmPlayer implements WorkQueue.Work {
                 return wait(key, vmi, "FailedPvcNotFound", text, "ErrorPvcNotFound");
             }
             Optional<PersistentVolume> volume = binder.volumeFor(claim.get());
+            // Only further disks are provisioned, because a guest cannot boot from a blank one.
+            if (volume.isEmpty() && !disks.isEmpty()) {
+                volume = provision(claim.get(), vmi, disks);
+            }
             if (volume.isEmpty()) {
                 String text = "PersistentVolumeClaim %s has no volume to bind to".formatted(name);
                 return wait(key, vmi, "FailedBinding", text, "WaitingForVolumeBinding");
@@ -204,6 +208,18 @@ final class VmPlayer implements WorkQueue.Work {
             return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
         }
         return place(key, vmi, disks, pod, node.get());
+    }
+
+    private Optional<PersistentVolume> provision(
+            PersistentVolumeClaim claim, GenericKubernetesResource vmi, List<Disk> others)
+            throws IOException, InterruptedException {
+        if (claim.getSpec().getVolumeName() == null && drbd instanceof DrbdWorld model) {
+            Optional<String> node = picker.pick(vmi, existing(others), existing(others));
+            if (node.isPresent()) {
+                new Provisioner(api, view, model).provision(claim, node.get());
+            }
+        }
+        return binder.volumeFor(claim);
     }
 
     private boolean place(
