@@ -3,6 +3,7 @@ package io.siterecovery.platform;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.DnsRegistry;
 import io.siterecovery.model.DnsSuffixes;
 import io.siterecovery.model.ReplacedSites;
 import java.net.InetAddress;
@@ -46,10 +47,19 @@ public record Granted(
             DnsSuffixes dnsSuffixes,
             Optional<InetSocketAddress> resolver,
             boolean createsNamespaces,
-            List<String> namespaceLabels) {
+            List<String> namespaceLabels,
+            DnsRegistry dnsRegistry) {
         public static final Network NONE = read(Map.of());
 
         private static final int DNS_PORT = 53;
+
+        public Network(
+                DnsSuffixes dnsSuffixes,
+                Optional<InetSocketAddress> resolver,
+                boolean createsNamespaces,
+                List<String> namespaceLabels) {
+            this(dnsSuffixes, resolver, createsNamespaces, namespaceLabels, DnsRegistry.DEFAULT);
+        }
 
         /** A mistake here grants nothing, and must not keep the deployment from failing over. */
         static Network read(Map<String, String> values) {
@@ -60,7 +70,8 @@ public record Granted(
                     Stream.of(values.getOrDefault(ApiGroups.NAMESPACE_LABELS, "").split(",", -1))
                             .map(String::strip)
                             .filter(key -> !key.isEmpty())
-                            .toList());
+                            .toList(),
+                    DnsRegistry.read(values));
         }
 
         private static Optional<InetSocketAddress> resolver(String text) {
@@ -140,6 +151,8 @@ public record Granted(
                     ApiGroups.HOOK_IMAGE,
                     ApiGroups.DNS_SUFFIXES,
                     ApiGroups.DNS_RESOLVER,
+                    ApiGroups.DNS_TXT_OWNER_ID,
+                    ApiGroups.DNS_TXT_PREFIX,
                     ApiGroups.CREATE_NAMESPACES,
                     ApiGroups.NAMESPACE_LABELS);
 

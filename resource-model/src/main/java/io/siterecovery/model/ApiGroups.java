@@ -195,6 +195,12 @@ public final class ApiGroups {
      */
     public static final String DNS_RESOLVER = PREFIX + "dns-resolver";
 
+    /** On such a namespace: the {@code --txt-owner-id} of external-dns. See {@link DnsRegistry}. */
+    public static final String DNS_TXT_OWNER_ID = PREFIX + "dns-txt-owner-id";
+
+    /** On such a namespace: the {@code --txt-prefix} of external-dns. */
+    public static final String DNS_TXT_PREFIX = PREFIX + "dns-txt-prefix";
+
     /**
      * On such a namespace: {@code true} if the deployment's listed namespaces may be created at the
      * standby site.

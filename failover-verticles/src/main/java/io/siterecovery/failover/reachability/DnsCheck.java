@@ -2,21 +2,23 @@ package io.siterecovery.failover.reachability;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.failover.core.group.reachability.DnsRecord;
+import io.siterecovery.failover.core.group.reachability.PublishedNames;
+import io.siterecovery.failover.core.group.reachability.PublishedNames.Query;
 import io.siterecovery.failover.core.network.Reachability;
 import io.siterecovery.failover.core.network.Reachability.Reason;
 import io.siterecovery.failover.runtime.Resolver;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
- * Asks the resolver whether one group's names have switched. external-dns reports only that it has
- * read a DNSEndpoint, and DNS has no watch, so this polls.
+ * Asks the resolver whether one group's names have switched, and can switch again. external-dns
+ * reports only that it has read a DNSEndpoint, and DNS has no watch, so this polls.
  */
 final class DnsCheck {
     private static final Duration MIN_INTERVAL = Duration.ofMillis(250);
@@ -28,15 +30,18 @@ final class DnsCheck {
      */
     private static final int FRACTION = 20;
 
+    /** A switch usually takes less, and the frequent checks until then ask only for the targets. */
+    private static final Duration DIAGNOSE_AFTER = Duration.ofSeconds(10);
+
     final long epoch;
-    final List<DnsRecord> records;
+    final PublishedNames names;
     private Instant pendingSince;
     private Instant due;
     private Reachability result = new Reachability(Reason.CHECKING, "DNS has not been checked yet");
 
-    DnsCheck(long epoch, List<DnsRecord> records, Instant now) {
+    DnsCheck(long epoch, PublishedNames names, Instant now) {
         this.epoch = epoch;
-        this.records = records;
+        this.names = names;
         this.pendingSince = now;
         this.due = now;
     }
@@ -46,60 +51,43 @@ final class DnsCheck {
     }
 
     /** Asks again if that is due. */
-    Reachability result(Resolver resolver, Instant now) {
+    Reachability result(Resolver resolver, boolean isObserved, Instant now) {
         if (now.isBefore(due)) {
             return result;
         }
-        List<Future<Optional<String>>> answers =
-                records.stream().map(record -> problem(resolver, record)).toList();
-        List<String> problems = answers.stream().flatMap(answer -> await(answer).stream()).toList();
         if (result.reason() == Reason.REACHABLE) {
             pendingSince = now;
         }
+        Duration pending = Duration.between(pendingSince, now);
+        Map<Query, List<String>> answers = ask(resolver, names.targetQueries());
+        if (names.pointHere(answers) || pending.compareTo(DIAGNOSE_AFTER) >= 0) {
+            answers.putAll(ask(resolver, names.ownershipQueries()));
+        }
+        result = names.evaluate(answers, isObserved);
         Duration interval =
-                problems.isEmpty()
-                        ? MAX_INTERVAL
-                        : Duration.between(pendingSince, now).dividedBy(FRACTION);
+                result.reason() == Reason.REACHABLE ? MAX_INTERVAL : pending.dividedBy(FRACTION);
         due =
                 now.plusMillis(
                         Math.clamp(
                                 interval.toMillis(),
                                 MIN_INTERVAL.toMillis(),
                                 MAX_INTERVAL.toMillis()));
-        result =
-                problems.isEmpty()
-                        ? new Reachability(
-                                Reason.REACHABLE,
-                                "DNS points here for "
-                                        + records.stream()
-                                                .map(DnsRecord::name)
-                                                .distinct()
-                                                .collect(Collectors.joining(", ")))
-                        : new Reachability(
-                                Reason.DNS_PENDING,
-                                String.join("; ", problems)
-                                        + ". If this persists, check the log of external-dns");
         return result;
     }
 
-    private static Future<Optional<String>> problem(Resolver resolver, DnsRecord record) {
-        return resolver.resolve(record.name(), record.type())
-                .map(
-                        answers ->
-                                record.isAnsweredBy(answers)
-                                        ? Optional.<String>empty()
-                                        : Optional.of(
-                                                "%s resolves to %s instead of %s"
-                                                        .formatted(
-                                                                record.name(),
-                                                                answers.isEmpty()
-                                                                        ? "nothing"
-                                                                        : String.join(
-                                                                                ", ",
-                                                                                new TreeSet<>(
-                                                                                        answers)),
-                                                                String.join(
-                                                                        ", ", record.targets()))))
-                .otherwise(Optional.of("the resolver gave no answer for " + record.name()));
+    /** Sends the queries in parallel, and omits those that fail. */
+    private static Map<Query, List<String>> ask(Resolver resolver, List<Query> queries) {
+        Map<Query, Future<Optional<List<String>>>> sent = new LinkedHashMap<>();
+        queries.forEach(
+                query ->
+                        sent.put(
+                                query,
+                                resolver.resolve(query.name(), query.type())
+                                        .map(Optional::of)
+                                        .otherwise(Optional.empty())));
+        Map<Query, List<String>> answers = new HashMap<>();
+        sent.forEach(
+                (query, answer) -> await(answer).ifPresent(found -> answers.put(query, found)));
+        return answers;
     }
 }

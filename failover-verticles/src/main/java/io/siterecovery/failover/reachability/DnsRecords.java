@@ -9,6 +9,7 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.reachability.DnsPolicy;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
+import io.siterecovery.failover.core.group.reachability.PublishedNames;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.NetworkObservation;
 import io.siterecovery.failover.core.network.Reachability;
@@ -249,16 +250,21 @@ public final class DnsRecords implements Capability {
             return Optional.empty();
         }
         long epoch = observed.ownership().orElseThrow().ownership().epoch();
+        PublishedNames names =
+                new PublishedNames(
+                        decision.records(),
+                        services.tenant().granted().network().dnsRegistry(),
+                        services.tenant().namespace());
         DnsCheck check =
                 checks.compute(
                         observed.group(),
                         (_, known) ->
-                                known != null
-                                                && known.epoch == epoch
-                                                && known.records.equals(decision.records())
+                                known != null && known.epoch == epoch && known.names.equals(names)
                                         ? known
-                                        : new DnsCheck(epoch, decision.records(), observed.now()));
-        report(observed, check.result(resolver.get(), observed.now()));
+                                        : new DnsCheck(epoch, names, observed.now()));
+        boolean isObserved =
+                endpoints.of(observed.group()).filter(DnsPolicy::isObserved).isPresent();
+        report(observed, check.result(resolver.get(), isObserved, observed.now()));
         return Optional.of(check.due());
     }
 

@@ -23,12 +23,17 @@ record DnsServer(Vertx vertx, InetSocketAddress address) implements Resolver {
                                 .setHost(address.getAddress().getHostAddress())
                                 .setPort(address.getPort())
                                 .setQueryTimeout(TIMEOUT.toMillis()));
+        // The client throws if a prefix makes the name invalid.
         Future<List<String>> answer =
-                switch (type) {
-                    case "A" -> client.resolveA(name);
-                    case "AAAA" -> client.resolveAAAA(name);
-                    default -> client.resolveCNAME(name);
-                };
+                Future.succeededFuture()
+                        .compose(
+                                _ ->
+                                        switch (type) {
+                                            case "A" -> client.resolveA(name);
+                                            case "AAAA" -> client.resolveAAAA(name);
+                                            case "TXT" -> client.resolveTXT(name);
+                                            default -> client.resolveCNAME(name);
+                                        });
         return answer.recover(
                         failure ->
                                 failure instanceof DnsException dns

@@ -8,7 +8,7 @@ public interface Resolver {
     /**
      * The targets of a name's records, without any caching. Fails if the server does not answer.
      *
-     * @param type A, AAAA or CNAME
+     * @param type A, AAAA, CNAME or TXT
      */
     Future<List<String>> resolve(String name, String type);
 }

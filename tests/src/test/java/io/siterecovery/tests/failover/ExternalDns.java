@@ -1,28 +1,15 @@
 package io.siterecovery.tests.failover;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
-import io.siterecovery.sandbox.kubernetes.KubernetesApiServer.StoredObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
-/**
- * Stands in for external-dns with {@code --source=crd --provider=rfc2136 --policy=upsert-only},
- * which neither Debian nor conda-forge has. It publishes every DNSEndpoint of a cluster, and knows
- * nothing about sites or fencing tokens.
- */
-final class ExternalDns implements AutoCloseable {
+/** Publishes the DNSEndpoints of the quorum cluster in Knot. It is paused at first. */
+interface ExternalDns extends AutoCloseable {
 
-    /** The fields of external-dns's CRD that Site Recovery writes. All others are pruned. */
-    static final String CRD =
+    /** The fields of external-dns's CRD that Site Recovery uses. All others are pruned. */
+    String CRD =
             """
             apiVersion: apiextensions.k8s.io/v1
             kind: CustomResourceDefinition
@@ -37,10 +24,12 @@ final class ExternalDns implements AutoCloseable {
                 - name: v1alpha1
                   served: true
                   storage: true
+                  subresources: {status: {}}
                   schema:
                     openAPIV3Schema:
                       type: object
                       properties:
+                        status: {type: object, properties: {observedGeneration: {type: integer}}}
                         spec:
                           type: object
                           properties:
@@ -55,42 +44,24 @@ final class ExternalDns implements AutoCloseable {
                                   targets: {type: array, items: {type: string}}
             """;
 
-    private final KubernetesApiServer cluster;
-    private final KnotDns server;
-    private final Map<String, JsonNode> published = new HashMap<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final java.util.concurrent.Future<?> loop;
-    private boolean paused;
+    String PREFIX = "_owner-%{record_type}.";
+    String OWNER = "heritage=external-dns,external-dns/owner=site-recovery";
 
-    ExternalDns(KubernetesApiServer cluster, KnotDns server) {
-        this.cluster = cluster;
-        this.server = server;
-        loop = timer.scheduleWithFixedDelay(this::publish, 0, 200, TimeUnit.MILLISECONDS);
+    /**
+     * The program that {@code -Dexternal-dns} names, or else a stand-in, because neither Debian nor
+     * conda-forge has it.
+     */
+    static ExternalDns of(FailoverWorld in, KnotDns server) {
+        String program = System.getProperty("external-dns");
+        return program == null
+                ? new ExternalDnsStandIn(in.world.apiServer("cluster3"), in.quorum, server)
+                : new ExternalDnsProcess(program, in.world.kubeconfig("cluster3"), server);
     }
 
-    synchronized void pause(boolean now) {
-        paused = now;
-    }
+    void pause(boolean now);
 
-    private synchronized void publish() {
-        for (StoredObject object : cluster.objects()) {
-            if (!paused && object.resource().startsWith("dnsendpoints.")) {
-                tree(object.json()).at("/spec/endpoints").forEach(this::publish);
-            }
-        }
-    }
-
-    private void publish(JsonNode endpoint) {
-        String name = endpoint.path("dnsName").asText();
-        String type = endpoint.path("recordType").asText();
-        if (!endpoint.equals(published.put(name + " " + type, endpoint))) {
-            server.replace(
-                    name,
-                    type,
-                    endpoint.path("recordTTL").asInt(),
-                    endpoint.path("targets").valueStream().map(JsonNode::asText).toList());
-        }
-    }
+    @Override
+    void close();
 
     static JsonNode tree(String json) {
         try {
@@ -98,12 +69,5 @@ final class ExternalDns implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(json, e);
         }
-    }
-
-    @Override
-    public void close() {
-        Throwable failure = loop.isDone() ? loop.exceptionNow() : null;
-        timer.close();
-        assertThat(failure).as("the failure that ended publishing").isNull();
     }
 }

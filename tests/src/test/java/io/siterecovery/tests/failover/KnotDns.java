@@ -48,7 +48,7 @@ final class KnotDns implements AutoCloseable {
                         acl:
                           - id: loopback
                             address: 127.0.0.1
-                            action: update
+                            action: [update, transfer]
                         zone:
                           - domain: %3$s
                             storage: %2$s
@@ -73,7 +73,15 @@ final class KnotDns implements AutoCloseable {
 
     /** The addresses of a name, one on each line. */
     String resolve(String name) {
-        return run("", "kdig", "@127.0.0.1", "-p", "" + port, "+short", name, "A");
+        return resolve(name, "A");
+    }
+
+    String resolve(String name, String type) {
+        return run("", "kdig", "@127.0.0.1", "-p", "" + port, "+short", name, type);
+    }
+
+    int port() {
+        return port;
     }
 
     /** Replaces the records of a name and type, by RFC 2136. */

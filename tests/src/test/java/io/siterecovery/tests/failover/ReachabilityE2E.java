@@ -42,6 +42,7 @@ class ReachabilityE2E {
     private static final String NAMESPACE = "production";
     private static final String GROUP = "storefront";
     private static final String NAME = "shop." + KnotDns.ZONE;
+    private static final String ALIAS = "www." + KnotDns.ZONE;
     private static final String PRIMARY = "127.0.0.11";
     private static final String DR = "127.0.0.12";
     private static final List<String> ORIGINALS =
@@ -59,7 +60,7 @@ class ReachabilityE2E {
         // The path of Knot's control socket must be short.
         dns = hold(new KnotDns(Files.createTempDirectory("knot-")));
         in = hold(new FailoverWorld(EmbeddedWorld::withQuorumAtDr));
-        externalDns = hold(new ExternalDns(in.world.apiServer("cluster3"), dns));
+        externalDns = hold(ExternalDns.of(in, dns));
         pgctl = new PgctlPrompt(in.world);
         port = balance("cluster1", in.primary, PRIMARY, 0);
         balance("cluster2", in.dr, DR, port);
@@ -87,6 +88,7 @@ class ReachabilityE2E {
         grant(in.dr, "network");
         grant(in.quorum, "dns");
         in.quorum.apply(ExternalDns.CRD);
+        dns.replace(NAME, "A", 300, List.of(PRIMARY));
         in.primary.ok("label", "vm", "web-vm-1", "web-vm-2", "-n", NAMESPACE, "app=storefront");
         in.primary.ok("apply", "-f", "../sandbox/src/main/resources/example/storefront.yaml");
 
@@ -98,8 +100,11 @@ class ReachabilityE2E {
                 "namespace",
                 "dr-prod",
                 ApiGroups.DNS_SUFFIXES + "=" + KnotDns.ZONE,
+                ApiGroups.DNS_TXT_PREFIX + "=" + ExternalDns.PREFIX,
                 ApiGroups.DNS_RESOLVER + "=" + dns.address());
-        reachable(in.primary, "Reachable: cluster1", "Services have endpoints", NAME);
+        handOverTheExistingRecord();
+        addTheApexAndAnAlias();
+        reachable(in.primary, "Reachable: cluster1", "Services have endpoints", NAME, ALIAS);
         condition(in.primary, NAMESPACE, GROUP, "Synced", "Copied");
         healthy(in.primary, NAMESPACE, GROUP);
 
@@ -138,6 +143,8 @@ class ReachabilityE2E {
         externalDns.pause(false);
 
         assertThat(runs.end("away")).startsWith("Completed");
+        assertThat(dns.resolve(KnotDns.ZONE)).isEqualTo(DR);
+        assertThat(dns.resolve(ALIAS, "CNAME")).isEqualTo("two.example.net.");
         assertThat(visit()).isEqualTo("cluster2");
         assertThat(runs.field("away", "{.status.steps[1].name} {.status.steps[1].state}"))
                 .isEqualTo("Reachable Succeeded");
@@ -243,6 +250,39 @@ class ReachabilityE2E {
                 "-p",
                 "{\"spec\":{\"virtualMachines\":null}}");
         eventually(() -> members(in.primary), "web-vm-1 web-vm-2 app-server-1");
+    }
+
+    private void handOverTheExistingRecord() {
+        reachable(
+                in.primary,
+                "DnsNotSwitchable",
+                "_owner-a." + NAME + " is missing",
+                ExternalDns.OWNER);
+        dns.replace("_owner-a." + NAME, "TXT", 30, List.of('"' + ExternalDns.OWNER + '"'));
+        reachable(in.primary, "DnsNotSwitchable", "external-dns has not read");
+        externalDns.pause(false);
+    }
+
+    private void addTheApexAndAnAlias() {
+
+        in.primary.ok(
+                "patch",
+                "pg",
+                GROUP,
+                "-n",
+                NAMESPACE,
+                "--type=json",
+                "-p",
+                List.of(
+                                addName(KnotDns.ZONE, PRIMARY, DR),
+                                addName(ALIAS, "one.example.net", "two.example.net"))
+                        .toString());
+    }
+
+    private static String addName(String name, String primary, String dr) {
+        return "{'op':'add','path':'/spec/dns/-','value':{'name':'%s','targets':{'primary':['%s'],'dr':['%s']}}}"
+                .formatted(name, primary, dr)
+                .replace('\'', '"');
     }
 
     private void failBack(String name) {

@@ -18,7 +18,12 @@ public record Reachability(Reason reason, String message) {
         /** The result is expected soon. */
         CHECKING("Unknown"),
         /** A permission or a setting is missing, so waiting does not help. */
-        NOT_CHECKED("Unknown");
+        NOT_CHECKED("Unknown"),
+        /**
+         * Clients reach the group, but a name would not follow a failover. It comes last, so that
+         * it hides no other reason.
+         */
+        DNS_NOT_SWITCHABLE("False");
 
         private final String status;
 

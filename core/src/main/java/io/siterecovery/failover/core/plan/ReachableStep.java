@@ -57,7 +57,10 @@ record ReachableStep(RunDraft draft, RunObservation observed) {
         String waiting =
                 describe(
                         groups,
-                        reason -> reason != Reason.REACHABLE && reason != Reason.NOT_CHECKED);
+                        reason ->
+                                reason != Reason.REACHABLE
+                                        && reason != Reason.DNS_NOT_SWITCHABLE
+                                        && reason != Reason.NOT_CHECKED);
         String unchecked = describe(groups, Reason.NOT_CHECKED::equals);
         if (draft.failure != null) {
             draft.skip(step, "the run ended early");

@@ -39,6 +39,12 @@ class ReachableStepTest extends RunScene {
         assertThat(progress()).endsWith("Unverified: Succeeded Succeeded Skipped");
     }
 
+    @Test
+    void a_name_that_was_switched_by_hand_does_not_fail_the_run() {
+        recover(Reason.DNS_NOT_SWITCHABLE);
+        assertThat(run.status().state()).isEqualTo("Completed");
+    }
+
     private void recover(Reason reason) {
         startPlanned();
         hold(WEB);

@@ -127,6 +127,12 @@ public final class DnsPolicy {
                         refusals));
     }
 
+    /** Whether external-dns has read the current spec of a DNSEndpoint. */
+    public static boolean isObserved(JsonNode object) {
+        return object.at("/status/observedGeneration").asLong()
+                == object.at("/metadata/generation").asLong();
+    }
+
     /** The names in a DNSEndpoint. */
     public static Set<String> published(JsonNode object) {
         return Set.copyOf(object.at("/spec/endpoints").findValuesAsText("dnsName"));

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param type A, AAAA or CNAME
  */
 public record DnsRecord(String name, String type, int ttlSeconds, List<String> targets) {
-    private static final String ALIAS = "CNAME";
+    static final String ALIAS = "CNAME";
 
     /** The records for one site, ordered by type. */
     static List<DnsRecord> of(DnsName name, List<String> targets) {
