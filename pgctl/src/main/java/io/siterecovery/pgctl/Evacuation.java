@@ -6,9 +6,12 @@ import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.SitePlan.Consent;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -23,6 +26,7 @@ final class Evacuation {
     private final Terminal terminal;
     private final Overview overview;
     private final Route route;
+    private final Set<String> reportedSites = new ConcurrentSkipListSet<>();
 
     Evacuation(FailoverOptions options, Route route) {
         this.options = options;
@@ -56,6 +60,9 @@ final class Evacuation {
         SitePlan plan = new SitePlan(overview, route, plan(planner));
         PlanPreview plans = new PlanPreview(plan, catalog, options);
         if (plan.groups().isEmpty() && planner.continuedRuns().isEmpty()) {
+            if (route instanceof Route.From from) {
+                from.requireSite(overview, reportedSites);
+            }
             plans.printOpenRuns(terminal);
             String scope = clusters.namespace == null ? "" : " in namespace " + clusters.namespace;
             terminal.success(
@@ -115,7 +122,11 @@ final class Evacuation {
     }
 
     private FailoverStatus dryRun(Group group, FailoverRequest request) {
-        return SitePlanner.location(overview, group)
-                .dryRun(request, clusters, _ -> {}, options.timeout, false);
+        FailoverStatus result =
+                SitePlanner.location(overview, group)
+                        .dryRun(request, clusters, _ -> {}, options.timeout, false);
+        VmPlan.source(result).ifPresent(reportedSites::add);
+        VmPlan.target(result).ifPresent(reportedSites::add);
+        return result;
     }
 }

@@ -5,6 +5,7 @@ import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,31 +106,67 @@ sealed interface Route {
                     && (to.equals(site) || cluster.filter(c -> c.isCalled(to)).isPresent())) {
                 throw new UsageError("--from and --to must be different clusters");
             }
-            if (cluster.isPresent()) {
-                return new From(cluster.get().name(), to, emergency);
+            From route = new From(cluster.map(Site::name).orElse(site), to, emergency);
+            // With one kubeconfig, only the dry runs know the other site of a recovered group.
+            boolean dryRunsKnow =
+                    overview.zones().isEmpty()
+                            && workloads(overview).allMatch(one -> one.role() == Site.Role.GIVEN)
+                            && overview.groups().stream().anyMatch(Route::isUnfinished);
+            if (cluster.isEmpty() && !dryRunsKnow) {
+                route.requireSite(overview, Set.of());
             }
+            return route;
+        }
+
+        /**
+         * Fails unless the name is known to stand for a site. No group is active at any other name,
+         * which must not be reported as a finished recovery.
+         *
+         * @param reported the sites that dry runs have named
+         */
+        void requireSite(Overview overview, Set<String> reported) {
             List<String> known =
                     Stream.of(
-                                    workloads(overview).map(Site::name),
+                                    workloads(overview)
+                                            .filter(one -> standsForSite(overview, one))
+                                            .map(Site::name),
                                     overview.zones().stream()
                                             .flatMap(zone -> zone.sites().stream()),
-                                    overview.groups().stream()
-                                            .flatMap(
-                                                    group -> Stream.ofNullable(group.activeSite())))
+                                    activeSites(overview.groups().stream()),
+                                    reported.stream())
                             .flatMap(names -> names)
                             .distinct()
                             .toList();
-            // With one kubeconfig, only the dry runs know the other site of a recovered group.
-            boolean dryRunsKnow =
-                    workloads(overview).allMatch(one -> one.role() == Site.Role.GIVEN)
-                            && overview.groups().stream().anyMatch(Route::isUnfinished);
-            if (!known.contains(site) && !dryRunsKnow) {
+            if (!known.contains(site)) {
                 throw new Failure(
                         Failure.Kind.NOT_FOUND,
                         "unknown workload cluster \"%s\", or it has no groups. Known clusters: %s"
-                                .formatted(site, UserText.names(known, name -> name)));
+                                .formatted(
+                                        site,
+                                        known.isEmpty()
+                                                ? "none"
+                                                : UserText.names(known, name -> name)));
             }
-            return this;
+        }
+
+        /**
+         * pgctl's name for a cluster may not be the deployment's. Only a ProtectionZone translates
+         * it, by the role. Without one, the groups must not contradict it.
+         */
+        private static boolean standsForSite(Overview overview, Site cluster) {
+
+            if (!overview.zones().isEmpty()) {
+                return cluster.role() != Site.Role.GIVEN;
+            }
+            List<String> names = workloads(overview).map(Site::name).toList();
+            return activeSites(
+                            overview.groups().stream()
+                                    .filter(group -> names.size() > 1 || group.isActiveHere()))
+                    .allMatch(names::contains);
+        }
+
+        private static Stream<String> activeSites(Stream<Group> groups) {
+            return groups.flatMap(group -> Stream.ofNullable(group.activeSite()));
         }
 
         private static Stream<Site> workloads(Overview overview) {

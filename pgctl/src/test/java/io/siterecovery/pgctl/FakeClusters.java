@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -90,6 +91,11 @@ final class FakeClusters implements AutoCloseable {
         }
     }
 
+    /** Hands the requests below a path to another server. */
+    void serve(String path, HttpHandler handler) {
+        server.createContext(path, handler);
+    }
+
     Connection connection() {
         PrintStream out = new PrintStream(printed, true, UTF_8);
         printed.reset();
@@ -164,7 +170,7 @@ final class FakeClusters implements AutoCloseable {
         return 200;
     }
 
-    private static void answer(HttpExchange exchange, int code, JsonNode json) throws IOException {
+    static void answer(HttpExchange exchange, int code, JsonNode json) throws IOException {
         byte[] body = json.toString().getBytes(UTF_8);
         exchange.sendResponseHeaders(code, body.length);
         exchange.getResponseBody().write(body);
