@@ -2,12 +2,9 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.Site.Role;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.Kubeconfig;
 import io.siterecovery.pgctl.output.Terminal;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -74,17 +71,9 @@ final class ConfigCommand implements Callable<Integer> {
             Settings settings = Settings.read(Settings.home());
             settings.create();
             Path inHome = settings.folder().resolve(kubeconfig);
-            Path source = Files.exists(inHome) ? inHome : kubeconfig;
-            Path own = settings.folder().resolve(name + ".kubeconfig");
-            // Validate the new kubeconfig before it overwrites the old one.
-            Kubeconfig.read(List.of(source)).access(null);
-            try {
-                if (!Files.exists(own) || !Files.isSameFile(source, own)) {
-                    Files.copy(source, own, StandardCopyOption.REPLACE_EXISTING);
-                }
-            } catch (IOException e) {
-                throw Failure.file("copy " + source + " to " + own, e);
-            }
+            // The user's file wins, because the copy in pgctl's directory often has the same name.
+            Path source = !Files.exists(kubeconfig) && Files.exists(inHome) ? inHome : kubeconfig;
+            new KubeconfigCopy(settings.folder(), name).replaceWith(source);
             settings.set(role.name() + "_CLUSTER", name);
             Terminal terminal = Terminal.ofProcess();
             terminal.success(

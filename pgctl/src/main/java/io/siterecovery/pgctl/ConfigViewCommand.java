@@ -43,7 +43,7 @@ final class ConfigViewCommand implements Callable<Integer> {
             view.withObject("/settings").put(key, value);
             lines.add(key + "=" + (value == null ? "" : value));
             if (value != null && key.endsWith("_CLUSTER")) {
-                Path own = settings.folder().resolve(value + ".kubeconfig");
+                Path own = new KubeconfigCopy(settings.folder(), value).file();
                 boolean exists = Files.exists(own);
                 view.withObject("/kubeconfigs").put(value, exists ? own.toString() : null);
                 sources.add(

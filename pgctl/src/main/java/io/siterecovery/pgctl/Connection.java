@@ -116,15 +116,31 @@ final class Connection {
             String key = role.name() + "_CLUSTER";
             String name = settings().value(key);
             if (name != null) {
+                warnOfOutdatedCopy(role, name);
                 found.add(new Site(role, name, () -> connect(name, access(key, name))));
             }
         }
         return found;
     }
 
+    private void warnOfOutdatedCopy(Role role, String name) {
+        new KubeconfigCopy(home, name)
+                .changedOriginal()
+                .filter(_ -> warns)
+                .ifPresent(
+                        original ->
+                                terminal()
+                                        .error(
+                                                "pgctl: the kubeconfig of %s has changed, but pgctl uses an earlier copy. If the file is still for %1$s, run: pgctl config add-cluster --name %1$s%s --role %s"
+                                                        .formatted(
+                                                                name,
+                                                                option("--kubeconfig", original),
+                                                                role.value())));
+    }
+
     /** Uses the cluster's own kubeconfig, or else the kubectl context with the cluster's name. */
     private Config access(String key, String name) {
-        Path own = settings().folder().resolve(name + ".kubeconfig");
+        Path own = new KubeconfigCopy(home, name).file();
         if (Files.exists(own)) {
             return Kubeconfig.read(List.of(own)).access(null);
         }
@@ -158,7 +174,7 @@ final class Connection {
                     + (options.kubeconfig == null ? "" : " --kubeconfig " + options.kubeconfig)
                     + (options.context == null ? "" : " --context " + options.context);
         }
-        Path own = settings().folder().resolve(cluster + ".kubeconfig");
+        Path own = new KubeconfigCopy(home, cluster).file();
         return "kubectl" + (Files.exists(own) ? " --kubeconfig " + own : " --context " + cluster);
     }
 

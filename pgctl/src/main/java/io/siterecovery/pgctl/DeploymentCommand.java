@@ -37,6 +37,7 @@ import picocli.CommandLine.TypeConversionException;
             VerifyCommand.class,
             ReplaceCredentialCommand.class,
             ReplaceSiteCommand.class,
+            RebuildReplicasCommand.class,
             DeploymentCommand.Delete.class
         })
 final class DeploymentCommand implements Callable<Integer> {
@@ -44,7 +45,7 @@ final class DeploymentCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new UsageError(
-                "a subcommand is required: create, list, get, preflight, verify, replace-credential, replace-site or delete");
+                "a subcommand is required: create, list, get, preflight, verify, replace-credential, replace-site, rebuild-replicas or delete");
     }
 
     /** A cluster argument: {@code <name>=<kubeconfig>}. */

@@ -115,12 +115,16 @@ final class ReplaceSiteCommand implements Callable<Integer> {
         terminal.success(
                 "The new cluster is now %s in deployment %s. The old cluster is retired"
                         .formatted(replaced, name));
+        String role =
+                deployment.at("/clusters/dr/name").asText().equals(replaced) ? "dr" : "primary";
         terminal.println(
-                "  1. Point your own kubeconfig for %s at the new cluster.".formatted(replaced));
+                "  1. Register your own kubeconfig for it, if you have not yet:  pgctl config add-cluster --name %s --kubeconfig <file> --role %s"
+                        .formatted(replaced, role));
         terminal.println(
                 "  2. Install its node agents, using the Secret site-%s-agents from the quorum cluster."
                         .formatted(siteId));
         terminal.println(
-                "  3. Create the missing replicas listed by:  " + terminal.bold("pgctl status"));
+                "  3. Create the missing replicas:  "
+                        + terminal.bold("pgctl deployment rebuild-replicas " + name));
     }
 }

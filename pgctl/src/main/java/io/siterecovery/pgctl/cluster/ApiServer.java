@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -296,14 +297,26 @@ public final class ApiServer {
         String pointer = "";
         try (InputStream error = response.body()) {
             JsonNode status = read(error);
-            // Either a Kubernetes Status or a problem document from the onboarding API.
+            // A Kubernetes Status, a problem document from the onboarding API, or LINSTOR's
+            // results.
             pointer = status.path("pointer").asText();
-            serverMessage = status.path("message").asText(problem(status, pointer));
+            serverMessage =
+                    status.isArray()
+                            ? linstorErrors(status)
+                            : status.path("message").asText(problem(status, pointer));
         } catch (JsonProcessingException e) {
             // The response is not from the API server, so only the status code is reported.
         }
         Failure refusal = refused(code, serverMessage, path);
         throw new Failure(refusal.kind(), refusal.sentence(), pointer);
+    }
+
+    /** LINSTOR lists errors among its successes, and marks them with the two highest bits. */
+    static String linstorErrors(JsonNode results) {
+        return results.valueStream()
+                .filter(result -> (result.path("ret_code").asLong() >>> 62) == 0b11)
+                .map(result -> result.path("message").asText())
+                .collect(Collectors.joining(" "));
     }
 
     /** Formats a problem document from the onboarding API, starting with the affected field. */

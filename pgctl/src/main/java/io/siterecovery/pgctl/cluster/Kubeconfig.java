@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,17 @@ public final class Kubeconfig {
             "the token must be one line of ASCII characters without spaces. Copy it again";
 
     private static final String CURRENT = "current-context";
+    private static final List<String> IDENTITY =
+            List.of(
+                    "server",
+                    "proxy-url",
+                    "certificate-authority",
+                    "certificate-authority-data",
+                    "client-certificate",
+                    "client-certificate-data",
+                    "token",
+                    "tokenFile",
+                    "password");
 
     private final String origin;
     private final Map<String, YamlMap> clusters = new LinkedHashMap<>();
@@ -95,6 +107,31 @@ public final class Kubeconfig {
         return text.matches("[!-~]+");
     }
 
+    /**
+     * Whether this file now has another server or credential for the current context of an earlier
+     * copy. Switching to another context is no such change. No credential plugin runs.
+     */
+    public boolean hasChangedSince(Kubeconfig copy) {
+        String used = copy.currentContext();
+        return !identity(contexts.containsKey(used) ? used : currentContext())
+                .equals(copy.identity(used));
+    }
+
+    private @Nullable String currentContext() {
+        return current == null ? null : current.text(CURRENT);
+    }
+
+    private List<String> identity(@Nullable String name) {
+        return Stream.ofNullable(contexts.get(name))
+                .flatMap(
+                        context ->
+                                Stream.concat(
+                                        Stream.ofNullable(clusters.get(context.text("cluster"))),
+                                        Stream.ofNullable(users.get(context.text("user")))))
+                .flatMap(entry -> IDENTITY.stream().map(key -> String.valueOf(entry.text(key))))
+                .toList();
+    }
+
     /** Names of all contexts, for completion. */
     public List<String> contexts() {
         return List.copyOf(contexts.keySet());
@@ -107,7 +144,7 @@ public final class Kubeconfig {
      * @throws Failure if an entry is missing or a credential plugin fails
      */
     public Config access(@Nullable String chosen) {
-        String name = chosen != null ? chosen : current == null ? null : current.text(CURRENT);
+        String name = chosen != null ? chosen : currentContext();
         if (name == null || name.isEmpty()) {
             throw Failure.configuration(
                     "the kubeconfig "

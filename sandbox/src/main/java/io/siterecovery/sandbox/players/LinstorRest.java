@@ -21,10 +21,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * Simulates the LINSTOR controller's REST API for snapshots, as recorded from version 1.33.3,
- * including its bugs. It reports success for nodes that are offline. It rejects a resyncing replica
- * only after it has suspended all writes. If a snapshot of several disks fails, it leaves all but
- * the first suspended.
+ * Simulates the LINSTOR controller's REST API for snapshots and replicas, as recorded from version
+ * 1.33.3, including its bugs. It reports success for nodes that are offline. It rejects a resyncing
+ * replica only after it has suspended all writes. If a snapshot of several disks fails, it leaves
+ * all but the first suspended.
  */
 public final class LinstorRest implements ProxiedService {
 
@@ -160,12 +160,21 @@ public final class LinstorRest implements ProxiedService {
 
     private Response carryOut(Request request, List<String> path) {
         return switch (path.getFirst()) {
-            case "nodes" -> new Response(200, nodes());
+            case "nodes" ->
+                    request.method().equals("DELETE") && path.getLast().equals("lost")
+                            ? command(200, "node", "lost", path.get(1))
+                            : new Response(200, nodes());
             case "view" -> new Response(200, view(path.get(1), request.query()));
             case "actions" -> takeSnapshots(request.body().path("snapshots"));
             case "resource-definitions" -> definition(request, path);
             default -> refused(404, 0, "no such path");
         };
+    }
+
+    /** Has the effect of the {@code linstor} command that sends this request. */
+    private Response command(int success, String... arguments) {
+        List<String> errors = drbd.linstor().run(List.of(arguments)).stderr();
+        return errors.isEmpty() ? done(success) : refused(500, 998, errors.getFirst());
     }
 
     private ArrayNode nodes() {
@@ -183,7 +192,9 @@ public final class LinstorRest implements ProxiedService {
     private synchronized ArrayNode view(String what, List<String> resources) {
         ArrayNode all = JSON.arrayNode();
         switch (what) {
-            case "resources" -> resources.forEach(resource -> addReplicas(all, resource));
+            case "resources" ->
+                    (resources.isEmpty() ? drbd.resources().names() : resources)
+                            .forEach(resource -> addReplicas(all, resource));
             case "storage-pools" -> {
                 for (String node : drbd.nodes()) {
                     all.addObject()
@@ -330,6 +341,14 @@ public final class LinstorRest implements ProxiedService {
             return done(201);
         }
         String resource = path.get(1);
+        if (request.method().equals("POST") && path.getLast().equals("resources")) {
+            return command(
+                    201,
+                    "resource",
+                    "create",
+                    request.body().at("/0/resource/node_name").asText(),
+                    resource);
+        }
         if (path.size() > 2) {
             return inside(request, resource, path.subList(2, path.size()));
         }

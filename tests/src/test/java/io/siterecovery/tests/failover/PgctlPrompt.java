@@ -74,6 +74,22 @@ final class PgctlPrompt {
         }
     }
 
+    /** Runs lines of the documentation in a shell. */
+    Kubectl.Answer paste(Path directory, String lines) {
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", "-ec", lines)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true);
+        builder.environment().put("PGCTL_HOME", home.toString());
+        builder.environment()
+                .put("PATH", Path.of("../bin").toAbsolutePath() + ":" + System.getenv("PATH"));
+        try {
+            return answer(builder.start());
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private static Kubectl.Answer answer(Process process) {
         try {
             String text =

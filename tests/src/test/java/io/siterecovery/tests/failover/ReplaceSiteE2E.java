@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The primary site is destroyed. An operator follows the printed advice up to the failback. */
+/** The primary site is destroyed. An operator follows the runbook up to the failback. */
 @Tag("lengthy")
 class ReplaceSiteE2E {
 
@@ -31,7 +34,9 @@ class ReplaceSiteE2E {
                     (folder, home, stop, boot) ->
                             EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS));
 
-    private PgctlPrompt pgctl = new PgctlPrompt(in.world);
+    private final PgctlPrompt pgctl = new PgctlPrompt(in.world);
+
+    @TempDir private Path directory;
 
     @Test
     void a_new_cluster_takes_the_role_while_the_vms_keep_running() throws Exception {
@@ -49,6 +54,8 @@ class ReplaceSiteE2E {
                 "{\"spec\":{\"primary\":{\"clusterId\":\"edited-by-a-tenant\"}}}");
         awaitText(this::primaryInZone, oldCluster);
 
+        saveKubeconfig();
+        paste(documented("runbook", "pgctl config add-cluster --name cluster1"));
         String sandbox = in.world.rebuild("cluster1");
         String replace = find(sandbox, "pgctl (deployment replace-site .*)").getFirst() + " --yes";
         String status = awaitStatus("pgctl failover --all");
@@ -59,8 +66,7 @@ class ReplaceSiteE2E {
         assertThat(instances).contains("db Running", "web Running");
 
         aNodeNameOfTheSurvivorIsRefused(replace);
-        run(replace);
-        pgctl = new PgctlPrompt(in.world);
+        replaceAsDocumented(find(sandbox, "--server (\\S+)").getFirst());
         status = awaitStatus("linstor resource create");
         assertThat(status)
                 .contains(
@@ -99,7 +105,12 @@ class ReplaceSiteE2E {
                                 .text(),
                 "denied");
 
-        shell(find(sandbox, "(export PATH=.*)").getFirst(), find(status, "(?m)^\\s*(linstor .*)$"));
+        Kubectl.Answer rebuilt =
+                pgctl.confirm(
+                        documented("runbook", "pgctl deployment rebuild-replicas")
+                                .replace("pgctl ", ""));
+        assertThat(rebuilt.code()).as(rebuilt.text()).isZero();
+        assertThat(rebuilt.text()).contains("Removed the lost node", "Created a replica");
         status = awaitStatus("pgctl failback");
         assertThat(instances(in.dr)).as("no VM was restarted").isEqualTo(instances);
         run(find(status, "pgctl (failback .*)").getFirst() + " --yes");
@@ -120,6 +131,47 @@ class ReplaceSiteE2E {
                                                 "protectiongroups.*|virtualmachines\\..*|persistentvolume.*"));
         assertThat(in.world.drbd().doubleUses()).isEmpty();
         assertThat(in.world.drbd().writes().lost()).isEmpty();
+    }
+
+    private void replaceAsDocumented(String server) throws IOException {
+        saveKubeconfig();
+        assertThat(pgctl.type("config test").text())
+                .contains("the kubeconfig of cluster1 has changed");
+        for (String line :
+                documented("onboarding", "kubectl create \\w+ \\S*onboarding").lines().toList()) {
+            String[] redirected = line.replace("kubectl ", "").split(" > ", -1);
+            String output = in.quorum.ok(redirected[0].split(" ", -1));
+            if (redirected.length > 1) {
+                Files.writeString(directory.resolve(redirected[1]), output);
+            }
+        }
+        paste(
+                documented(
+                                        "runbook",
+                                        "pgctl (?:config add-cluster|kubeconfig|deployment replace-site)")
+                                .replace("http://127.0.0.1:8080", server)
+                        + " --yes");
+    }
+
+    private void saveKubeconfig() throws IOException {
+        Files.copy(
+                in.world.kubeconfig("cluster1"),
+                directory.resolve("cluster1.kubeconfig"),
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** The lines of a page that start with a pattern. */
+    private static String documented(String page, String start) throws IOException {
+        return String.join(
+                "\n",
+                find(
+                        Files.readString(Path.of("../docs", page + ".md")),
+                        "(?m)^(" + start + " .*)"));
+    }
+
+    private void paste(String lines) {
+        Kubectl.Answer answer = pgctl.paste(directory, lines);
+        assertThat(answer.code()).as(answer.text()).isZero();
     }
 
     private void aNodeNameOfTheSurvivorIsRefused(String replace) {
@@ -195,15 +247,5 @@ class ReplaceSiteE2E {
                 .results()
                 .map(found -> found.group(1))
                 .toList();
-    }
-
-    private static void shell(String preparation, List<String> commands)
-            throws IOException, InterruptedException {
-        Process bash =
-                new ProcessBuilder("bash", "-ec", preparation + "\n" + String.join("\n", commands))
-                        .redirectErrorStream(true)
-                        .start();
-        String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(bash.waitFor()).as(output).isZero();
     }
 }

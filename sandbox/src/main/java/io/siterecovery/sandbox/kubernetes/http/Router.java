@@ -74,7 +74,7 @@ final class Router {
                                 request.method(),
                                 path,
                                 request.query().getAll(service.parameter()),
-                                empty ? MissingNode.getInstance() : Bodies.object(request)));
+                                empty ? MissingNode.getInstance() : Bodies.json(request)));
         return answer.body().isTextual()
                 ? Reply.text(answer.code(), answer.body().asText())
                 : Reply.json(answer.code(), answer.body());
