@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -24,6 +25,7 @@ class ReleasedSurfacesTest {
         METRICS,
         SETTINGS,
         COMMANDS,
+        PGCTL,
         JAVA;
 
         Surface present() throws IOException {
@@ -34,6 +36,7 @@ class ReleasedSurfacesTest {
                 case METRICS -> files.metrics();
                 case SETTINGS -> files.settings();
                 case COMMANDS -> files.commands();
+                case PGCTL -> PgctlSurface.present();
                 case JAVA -> JavaSurface.present();
             };
         }
@@ -52,6 +55,7 @@ class ReleasedSurfacesTest {
     void nothing_that_was_released_is_broken(Public surface) throws IOException {
         Surface present = surface.present();
         assertThat(Surface.breaks(surface.released(), present))
+                .filteredOn(change -> !PgctlSurface.CHANGES.containsKey(change))
                 .as(
                         "users of the last release rely on this: keep it beside the new. A limit"
                                 + " that only became wider may be changed in %s by hand. At a"
@@ -64,5 +68,11 @@ class ReleasedSurfacesTest {
             Files.writeString(surface.file(), present.write());
         }
         assertThat(surface.released().isEmpty()).isFalse();
+    }
+
+    @Test
+    void each_intended_change_of_pgctl_has_an_upgrade_note() throws IOException {
+        String notes = Files.readString(ROOT.resolve("docs/operations.md"));
+        assertThat(PgctlSurface.CHANGES.values()).allMatch(notes::contains);
     }
 }
