@@ -23,7 +23,9 @@ final class PgctlSurface {
     static final Map<String, String> CHANGES =
             Map.of(
                     "pgctl failover --all --from cluster3 --kubeconfig cluster3.kubeconfig: was exits with 0",
-                    "`--from` names no site of a deployment");
+                    "`--from` names no site of a deployment",
+                    "pgctl status --exit-code: was exits with 0",
+                    "`pgctl status --exit-code` now exits with 1");
 
     private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
     private static final String OUTPUT = "surface.txt";
