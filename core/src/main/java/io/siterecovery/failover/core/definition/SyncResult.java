@@ -74,6 +74,18 @@ public record SyncResult(
                         .toList();
     }
 
+    /** The objects that the site lacks. An outdated one blocks only planned failovers. */
+    public List<SyncProblem> unusableAt(ClusterId at) {
+        return findings.stream()
+                .filter(problem -> site.equals(Optional.of(at)) && problem.prevents())
+                .filter(
+                        problem ->
+                                problem instanceof SyncProblem.Missing
+                                        || problem instanceof SyncProblem.Refused
+                                        || problem instanceof SyncProblem.Conflict)
+                .toList();
+    }
+
     /** One line, although it quotes the names and values of users' objects. */
     public static String described(SyncProblem finding) {
         return UserText.line(sentence(finding));

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
+import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.group.status.SiteLossConditions;
 import io.siterecovery.failover.core.group.status.SiteLossOutlook;
@@ -16,6 +19,7 @@ import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus.LastContact;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +76,23 @@ class SiteLossOutlookTest extends GroupScene {
         assertThat(ready(layout).reason()).isEqualTo(ready);
         assertThat(ready(layout).message().contains("promoted by force")).isEqualTo(forced);
         assertThat(tolerates(layout).reason()).isEqualTo(standby);
+    }
+
+    @Test
+    void only_an_object_that_the_standby_vm_lacks_prevents_its_recovery() {
+        ObjectRef vm = new ObjectRef(ResourceKind.VIRTUAL_MACHINE, "default", "vm");
+        ObjectRef unused = new ObjectRef(ResourceKind.SECRET, "default", "added-later");
+        assertThat(reasonWith(new SyncProblem.Refused(vm, "denied", true)))
+                .isEqualTo("NotRecoverable");
+        assertThat(reasonWith(new SyncProblem.Refused(unused, "denied", true)))
+                .isEqualTo("Unattended");
+        assertThat(reasonWith(new SyncProblem.Contested(vm, List.of("memory"))))
+                .isEqualTo("Unattended");
+    }
+
+    private String reasonWith(SyncProblem problem) {
+        definitions = new SyncResult(Optional.of(TARGET), true, 1, List.of(problem));
+        return ready(new Layout("a1 b1 t1:tb")).reason();
     }
 
     @Test

@@ -135,7 +135,7 @@ public record Member(
     }
 
     /** Whether the VM cannot start without this object. */
-    boolean needs(ObjectRef id) {
+    public boolean needs(ObjectRef id) {
         boolean isDisk =
                 disks.stream()
                         .anyMatch(

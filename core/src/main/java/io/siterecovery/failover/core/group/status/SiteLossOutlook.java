@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.group.status;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
+import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.MissingPrerequisite;
 import io.siterecovery.failover.core.fit.Obstacle;
@@ -191,23 +192,18 @@ public final class SiteLossOutlook {
                             Emergency.NOT_RECOVERABLE,
                             standby.cluster() + " is missing " + missing.what()));
         }
-        SyncResult synced = observed.definitions();
-        if (!synced.preventing(standby.cluster()).isEmpty()) {
-            for (String vm : members()) {
-                observed.of(Set.of(vm))
-                        .definitions()
-                        .preventing(standby.cluster())
-                        .forEach(
-                                problem ->
-                                        vms.add(
-                                                List.of(vm),
-                                                Forecast.of(
-                                                        Emergency.NOT_RECOVERABLE,
-                                                        "on %s, %s"
-                                                                .formatted(
-                                                                        standby.cluster(),
-                                                                        problem))));
-            }
+        for (SyncProblem problem : observed.definitions().unusableAt(standby.cluster())) {
+            // The standby VM is the one that starts, and it may have kept an earlier definition.
+            vms.add(
+                    standby.members().stream()
+                            .filter(member -> member.needs(problem.id()))
+                            .map(Member::name)
+                            .filter(vm -> !elsewhere.contains(vm))
+                            .toList(),
+                    Forecast.of(
+                            Emergency.NOT_RECOVERABLE,
+                            "on %s, %s"
+                                    .formatted(standby.cluster(), SyncResult.described(problem))));
         }
         for (Obstacle obstacle : new GroupFit(observed).check(standby.cluster()).obstacles()) {
             if (!elsewhere.contains(obstacle.vm())) {
