@@ -61,6 +61,13 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
                             new NextStep(
                                     "Replace the credential",
                                     replaceCredential(deployment, String.valueOf(action.name())));
+                    case Action.RUN_COMMANDS ->
+                            finding.reason().equals(RebuildReplicasCommand.REBUILT)
+                                            && zone.isPresent()
+                                    ? new NextStep(
+                                            "Or, with access to LINSTOR's API",
+                                            "pgctl deployment rebuild-replicas " + deployment)
+                                    : null;
                     case Action.UNFREEZE ->
                             new NextStep("Return them to the control plane", "pgctl unfreeze");
                     case Action.EXPLAIN ->

@@ -53,6 +53,17 @@ final class Evacuation {
         }
     }
 
+    /** The quorum cluster has no groups, which says nothing about the sites. */
+    private void requireWorkloadCluster() {
+        if (overview.groups().isEmpty()
+                && !overview.zones().isEmpty()
+                && overview.replies().size() == 1) {
+            throw new Failure(
+                    Failure.Kind.NOT_FOUND,
+                    "this is the quorum cluster, and it has no protection groups. Use the kubeconfig of the target site, or add the sites with: pgctl config add-cluster");
+        }
+    }
+
     /** Returns the exit code. */
     int run() {
         SiteCatalog catalog = SiteCatalog.read(overview, options);
@@ -63,6 +74,7 @@ final class Evacuation {
             if (route instanceof Route.From from) {
                 from.requireSite(overview, reportedSites);
             }
+            requireWorkloadCluster();
             plans.printOpenRuns(terminal);
             String scope = clusters.namespace == null ? "" : " in namespace " + clusters.namespace;
             terminal.success(

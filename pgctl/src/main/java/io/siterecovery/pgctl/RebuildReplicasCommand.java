@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         })
 final class RebuildReplicasCommand implements Callable<Integer> {
 
-    private static final String REBUILT = "ReplicasRebuilt";
+    static final String REBUILT = "ReplicasRebuilt";
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.ZoneConditions;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
@@ -92,6 +93,10 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
                 quorum,
                 role.value() + "-kubeconfig",
                 file == null ? create(zone, role) : TextFile.read(file));
+        String rejection =
+                role == Site.Role.PRIMARY
+                        ? ZoneConditions.PRIMARY_CREDENTIAL
+                        : ZoneConditions.DR_CREDENTIAL;
         boolean accepted =
                 new ObjectWatch(
                                 quorum,
@@ -99,7 +104,7 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
                                 zone.namespace(),
                                 zone.resource().at("/metadata/name").asText())
                         .until(
-                                now -> OutageAdvice.credential(new Zone(now), role).isEmpty(),
+                                now -> new Zone(now).failing(rejection).isEmpty(),
                                 _ -> {},
                                 ACCEPTED_WITHIN)
                         .isPresent();

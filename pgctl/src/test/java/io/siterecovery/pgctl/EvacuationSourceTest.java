@@ -50,6 +50,8 @@ class EvacuationSourceTest {
         zone();
         assertThatThrownBy(() -> evacuate("three", "three"))
                 .hasMessageEndingWith("Known clusters: east, west");
+        assertThatThrownBy(() -> evacuate("east", "three"))
+                .hasMessageStartingWith("this is the quorum cluster");
     }
 
     @Test
