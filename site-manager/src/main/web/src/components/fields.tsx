@@ -11,7 +11,6 @@ import {
   TextInput,
 } from '@patternfly/react-core';
 import { type ReactNode, useId, useState } from 'react';
-import { number } from '../lib/format';
 
 interface FieldProps<T> {
   label: string;

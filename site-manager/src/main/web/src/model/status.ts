@@ -23,6 +23,8 @@ export const SEVERITY: Record<Tone, number> = {
 export function conditionTone({ type, status, reason }: Condition): Tone {
   // Reprotecting is also false while replicas cannot resync without a repair.
   if (reason === 'StandAlone' || reason === 'ReplicasDiffer') return 'warning';
+  // Under rule F, someone has confirmed what could not be verified.
+  if (type === 'SourceStopped' && reason === 'F') return 'warning';
   if (type === 'Reachable' && reason === 'Stopped') return 'neutral';
   if (status !== 'True' && status !== 'False') return 'unknown';
   return (status === 'True') === !!CONDITIONS[type]?.fault ? 'warning' : 'success';

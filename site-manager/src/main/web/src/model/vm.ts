@@ -65,6 +65,11 @@ function requestOf({ name, object: { meta, status = {} } }: Resource<'Protection
   };
 }
 
+function protectionOf(siteLoss: Verdict, availability: Availability): Vm['protection'] {
+  if (isRecoverable(siteLoss)) return availability === 'Unknown' ? 'Unknown' : 'Protected';
+  return siteLoss.tone === 'unknown' && availability !== 'Down' ? 'Unknown' : 'At risk';
+}
+
 /** The objects of each VM at both sites, sorted by its ID. */
 const inventory = memoized((resources: Resource<'VirtualMachine'>[]) => {
   const byId = new Map<string, Resource<'VirtualMachine'>[]>();
@@ -111,13 +116,7 @@ export function vmsOf(
         : power
           ? { tone: 'neutral', label: words(power) }
           : UNKNOWN,
-      protection: !group
-        ? 'Unprotected'
-        : isRecoverable(siteLoss)
-          ? 'Protected'
-          : siteLoss.tone === 'unknown' && availabilityOf(group, name) !== 'Down'
-            ? 'Unknown'
-            : 'At risk',
+      protection: group ? protectionOf(siteLoss, availabilityOf(group, name)) : 'Unprotected',
       unprotectable: object.unprotectable ?? [],
       request: requested.get(id),
     };

@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -129,6 +130,11 @@ final class ConsoleObject {
         }
         JsonObject unavailable = unavailable(status);
         int running = list(status, "virtualMachines").size() - unavailable.size();
+        // A VM that is listed but has not joined the group has no status, and must not look
+        // healthy.
+        Set<String> unreported = new TreeSet<>(listed);
+        list(status, "virtualMachines").forEach(vm -> unreported.remove(vm.getString("name")));
+        unreported.forEach(name -> unavailable.put(name, "Unknown"));
         if (!unavailable.isEmpty()) {
             shown.put("unavailable", unavailable);
         }

@@ -108,7 +108,7 @@ export function HistoryTable({ failovers }: { failovers: Failover[] }) {
           <User name={one.requester} />
           {one.reason && (
             <Secondary>
-              <bdi>{one.reason.replace(/^RecoveryRun [^\s:]+(: |$)/, '')}</bdi>
+              <bdi>{one.reason}</bdi>
             </Secondary>
           )}
         </div>
