@@ -219,7 +219,7 @@ final class FailoverConditions {
             if (Rule.F.name().equals(FailoverStatuses.rule(next, was))) {
                 byReason.put(
                         CONFIRMED,
-                        "could not verify that %s had stopped; the requester confirmed it by setting force"
+                        "could not verify that %s had stopped; a user confirmed it by setting force"
                                 .formatted(plan.source()));
             }
             if (!skipped.isEmpty()) {
