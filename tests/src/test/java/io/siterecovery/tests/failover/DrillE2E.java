@@ -58,7 +58,7 @@ class DrillE2E {
                             "Created run site-emergency-",
                             "11 of 11 VMs recovered",
                             "11 of 11 VMs failed back")
-                    .doesNotContain("drbdadm");
+                    .doesNotContain("drbdadm", "awaiting confirmation");
             theExamplePlanRunsAndItsReportMatchesTheEvent(state);
         } finally {
             quickstart.destroy();
