@@ -62,7 +62,7 @@ record Advice(Finding finding, Optional<String> deployment, Optional<NextStep> n
                                 reported.stream()
                                         .filter(one -> !keys.contains(one.finding().key())))
                         .sorted(
-                                Comparator.comparing(
+                                Comparator.comparingInt(
                                         one ->
                                                 Finding.SEVERITIES.indexOf(
                                                         one.finding().severity())))

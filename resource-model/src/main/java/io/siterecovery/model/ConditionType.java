@@ -57,7 +57,7 @@ public enum ConditionType {
     }
 
     public Optional<Condition> in(@Nullable List<Condition> conditions) {
-        return Stream.ofNullable(conditions)
+        return Optional.ofNullable(conditions).stream()
                 .flatMap(List::stream)
                 .filter(one -> one.type().equals(type))
                 .findFirst();

@@ -4,7 +4,6 @@ import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Schema;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +62,7 @@ public record Finding(
 
     public static Finding of(
             String severity, String reason, @Nullable Subject about, String message) {
-        List<Subject> subjects = Stream.ofNullable(about).toList();
+        List<Subject> subjects = about == null ? List.of() : List.of(about);
         return new Finding(
                 severity, reason, about, null, subjects, subjects.size(), message, List.of(), null);
     }

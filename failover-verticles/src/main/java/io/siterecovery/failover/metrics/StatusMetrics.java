@@ -9,9 +9,9 @@ import io.siterecovery.platform.Tenant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The findings and the sites of one deployment. They do not arrive through Kafka, because they must
@@ -44,11 +44,11 @@ public final class StatusMetrics {
 
     public void update(ProtectionZoneStatus status) {
         sites =
-                Stream.ofNullable(status.sites())
+                Optional.ofNullable(status.sites()).stream()
                         .flatMap(List::stream)
                         .collect(Collectors.toMap(SiteStatus::name, SiteStatus::verdict));
         findings =
-                Stream.ofNullable(status.findings())
+                Optional.ofNullable(status.findings()).stream()
                         .flatMap(List::stream)
                         .collect(
                                 Collectors.groupingBy(

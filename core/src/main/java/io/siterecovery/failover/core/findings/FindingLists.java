@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class FindingLists {
 
     static final Comparator<Finding> URGENCY =
-            Comparator.comparing(
+            Comparator.comparingInt(
                             (Finding finding) -> Finding.SEVERITIES.indexOf(finding.severity()))
                     .thenComparing(finding -> FindingType.of(finding));
 

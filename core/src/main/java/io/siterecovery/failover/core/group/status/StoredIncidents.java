@@ -90,6 +90,6 @@ record StoredIncidents(GroupObservation observed) {
     }
 
     private static Stream<MemberStatus> members(ProtectionGroupStatus status) {
-        return Stream.ofNullable(status.virtualMachines()).flatMap(List::stream);
+        return Optional.ofNullable(status.virtualMachines()).stream().flatMap(List::stream);
     }
 }
