@@ -18,6 +18,11 @@ spec:
         && object.metadata.ownerReferences.all(owner, owner in oldObject.metadata.ownerReferences)
       reason: Forbidden
       message: the owners of a ProtectionZone can be set only when it is created; leave ownerReferences unchanged
+    # Groups record their active site by name, so the other cluster would count as active without a failover.
+    - expression: >-
+        object.spec.primary.name != oldObject.spec.dr.name && object.spec.dr.name != oldObject.spec.primary.name
+      reason: Forbidden
+      message: a site cannot take the name of the other site; to run the VMs there, fail them over
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -257,6 +257,11 @@ class RoleWritesIT {
                                     write(role, "POST", path(ResourceKind.PROTECTION_ZONE), "{}"),
                                     write(role, "PATCH", ZONE + "/status", "{}"),
                                     write(role, "PATCH", ZONE, OWNER),
+                                    write(
+                                            role,
+                                            "PATCH",
+                                            ZONE,
+                                            "{spec: {primary: {name: west}, dr: {name: east}}}"),
                                     write(role, "DELETE", ZONE, "{}")))
                     .as(role)
                     .extracting(RawApi.Answer::code)
