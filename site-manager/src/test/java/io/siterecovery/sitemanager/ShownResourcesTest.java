@@ -21,7 +21,7 @@ class ShownResourcesTest {
             """
             {"meta": {"uid": "u", "labels": {"secret": "x"}},
              "spec": {"priority": 2, "virtualMachines": [
-               {"name": "a", "namespace": "shop"}, {"name": "b", "namespace": "other"}]},
+               {"name": "a", "namespace": "shop"}, {"name": "b", "namespace": "other"}, {"name": "c"}]},
              "status": {"activeCluster": "cluster1", "dataAtRisk": {"bytes": 7},
                "pastDataAtRisk": [{"at": "2026-12-22T01:00:00Z", "bytes": 8}],
                "lastTest": {"name": "t", "provenAt": "2026-12-22T00:00:00Z"},
@@ -44,8 +44,8 @@ class ShownResourcesTest {
                                   "activeCluster": "cluster1", "dataAtRisk": {"bytes": 7},
                                   "pastRisk": [["2026-12-22T01:00:00Z", 8]],
                                   "priority": 2, "provenAt": "2026-12-22T00:00:00Z",
-                                  "ready": true, "why": "6 s", "vms": ["a", "other/b"],
-                                  "running": 1}}]]
+                                  "ready": true, "why": "6 s", "vms": ["a", "other/b", "c"],
+                                  "running": 1, "unavailable": {"b": "Unknown", "c": "Unknown"}}}]]
                                 """));
     }
 
