@@ -10,7 +10,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId></dependency>
-    <!-- Pulls in kubernetes-client-api. For the choice of transport, see docs/adr/0046-fabric8-in-pgctl.md -->
+    <!-- Pulls in kubernetes-client-api. For the choice of transport, see docs/adr/0013-own-kubernetes-client.md -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
