@@ -14,11 +14,11 @@ enum FindingType {
     QUORUM_UNREACHABLE("QuorumUnreachable", Finding.CRITICAL),
     KAFKA_UNAVAILABLE("KafkaUnavailable", Finding.CRITICAL),
 
-    // VMs are down, or cannot write.
+    // VMs are down, or cannot write. The steps that continue a recovery come first.
     SITE_DOWN("SiteDown", Finding.CRITICAL),
-    CANNOT_WRITE("CannotWrite", Finding.CRITICAL, Trait.BLOCKS),
     RUN_WAITING("RunWaiting", Finding.CRITICAL),
     AWAITING_OPERATOR("AwaitingOperator", Finding.CRITICAL),
+    CANNOT_WRITE("CannotWrite", Finding.CRITICAL, Trait.BLOCKS),
     FAILOVER_HELD("FailoverHeld", Finding.CRITICAL),
     LEFT_BETWEEN("LeftBetween", Finding.CRITICAL, Trait.BLOCKS),
     LEFT_BEHIND("LeftBehind", Finding.CRITICAL, Trait.BLOCKS),
