@@ -35,7 +35,10 @@ class SiteRecoveryE2E {
     private static final String EXAMPLE = "../sandbox/src/main/resources/example/";
     private static final String RECOVER = "failover --all --from cluster1 --emergency";
     private static final String APPROVE = "plan approve";
-    private static final Pattern NEXT_STEP = Pattern.compile("(?m)^  \\S.*:  pgctl (.+?)\\s*$");
+
+    /** {@code explain} and {@code watch} only print. */
+    private static final Pattern NEXT_STEP =
+            Pattern.compile("(?m)^  \\S.*:  pgctl (?!explain |(?:plan )?watch )(.+?)\\s*$");
 
     private static final List<String> DATA =
             List.of("default/vm-database", "default/vm-web-server");
