@@ -2,7 +2,9 @@ package io.siterecovery.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.simulator.LaggingRecovery.Late;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +31,10 @@ class LaggingRecoveryTest {
     }
 
     @Test
-    void a_site_that_stays_down_causes_no_decisions_and_no_writes() {
+    void a_site_that_stays_down_causes_no_work_but_the_renewal_of_the_findings() {
+        int renewals = (int) Duration.ofMinutes(1).dividedBy(ProtectionZoneStatus.REPORT_INTERVAL);
         assertThat(recover(Late.AGENTS, "never"))
-                .containsEntry("work in a minute of the outage", 0)
+                .containsEntry("work in a minute of the outage", renewals)
                 .doesNotContainKeys("zone names the lag", "failover names the lag");
     }
 
