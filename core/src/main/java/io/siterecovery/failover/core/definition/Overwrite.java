@@ -113,7 +113,7 @@ public record Overwrite(ResourceKind kind, JsonNode source, JsonNode found) {
         return isAdapted() && !isSiteSpecific();
     }
 
-    /** Whether the object is a copy that nobody has edited since its last sync. */
+    /** Whether the object is a copy that has not been edited since its last sync. */
     public boolean isUneditedCopy() {
         return isSyncedCopy() && sync().edited() == Edited.SOURCE_AT_MOST;
     }
