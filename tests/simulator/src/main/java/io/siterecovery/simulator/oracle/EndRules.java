@@ -63,6 +63,7 @@ public final class EndRules {
                         && !truth.isInvalid(group)
                         && isDesiredRunning(group, site)) {
                     members(group).stream()
+                            .filter(m -> !waitsToJoin(group, m, site))
                             .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
                             .filter(disk -> !disk.hasDivergedWithin(site))
                             .forEach(
@@ -78,6 +79,21 @@ public final class EndRules {
             }
         }
         return all;
+    }
+
+    /**
+     * A VM that exists only at the standby site is not protected yet, so agents leave its disks
+     * alone. The group must report that.
+     */
+    private boolean waitsToJoin(Group group, Machine machine, String activeSite) {
+        String standby = activeSite.equals(World.EAST) ? World.WEST : World.EAST;
+        return truth.existsOnlyAt(standby, machine)
+                && truth.definitions(group).stream()
+                        .allMatch(
+                                object ->
+                                        object.at("status", "conditions")
+                                                .toString()
+                                                .contains(machine.name()));
     }
 
     private static boolean moving(Ownership ownership) {
