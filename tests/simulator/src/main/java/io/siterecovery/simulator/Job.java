@@ -98,7 +98,7 @@ sealed interface Job {
                     ? again
                     : again.with(
                             new Violation(
-                                    "Bug",
+                                    "NoInternalError",
                                     "the same seed gave two different results: %s, then %s"
                                             .formatted(outcome.violation(), again.violation())));
         }
@@ -298,6 +298,11 @@ sealed interface Job {
 
     private static Outcome thrown(RuntimeException e) {
         return new Outcome(
-                0, Optional.of(new Violation("Bug", Schedule.stack(e))), 0, 0, Map.of(), List.of());
+                0,
+                Optional.of(new Violation("NoInternalError", Schedule.stack(e))),
+                0,
+                0,
+                Map.of(),
+                List.of());
     }
 }

@@ -94,7 +94,8 @@ final class NewGroups implements WriteInterceptor {
                 isBusy()
                         ? Optional.of(
                                 new Violation(
-                                        "Idle", "the control plane is still writing: " + counts))
+                                        "NoWritesWhenIdle",
+                                        "the control plane is still writing: " + counts))
                         : Optional.empty();
         return new Outcome(SEED, endless, 0, lastWrite / 1e6, counts, List.of());
     }

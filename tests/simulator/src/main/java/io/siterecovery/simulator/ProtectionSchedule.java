@@ -69,7 +69,14 @@ final class ProtectionSchedule {
         network = new Network(random.fork());
         world = new World(Layout.of(0), events, random.fork(), trace);
         List<String> claims = List.of("data", "logs").subList(0, disks);
-        vm = new PlainVm(world, claims, events, random.fork(), trace, what -> found("Lost", what));
+        vm =
+                new PlainVm(
+                        world,
+                        claims,
+                        events,
+                        random.fork(),
+                        trace,
+                        what -> found("NoAcknowledgedWriteLost", what));
         operators = new DrbdOperators(world, vm.disks(), events, inPlace);
         createPolicy();
     }

@@ -246,7 +246,7 @@ public final class Schedule {
         try {
             play();
         } catch (RuntimeException e) {
-            oracle.found("Bug", stack(e));
+            oracle.found("NoInternalError", stack(e));
         }
         return new Outcome(
                 seed, oracle.violation(), steps, events.micros() / 1e6, ends(), trace.lines());
@@ -310,7 +310,7 @@ public final class Schedule {
         if (!failed()) {
             if (!isQuiet()) {
                 oracle.found(
-                        "I9",
+                        "NoWritesWhenIdle",
                         "the control plane is still writing long after everything has settled");
             }
             oracle.end().check();
@@ -340,7 +340,7 @@ public final class Schedule {
         long before = oracle.lastWrite();
         until(events.micros() + IDLE);
         if (oracle.lastWrite() != before) {
-            oracle.found("I9", "the control plane wrote during an idle hour");
+            oracle.found("NoWritesWhenIdle", "the control plane wrote during an idle hour");
         }
     }
 
@@ -369,7 +369,9 @@ public final class Schedule {
         while (!failed() && events.step(micros)) {
             oracle.checkStep();
             if (++steps > MAX_STEPS) {
-                oracle.found("I9", "the schedule did not finish within " + steps + " steps");
+                oracle.found(
+                        "NoWritesWhenIdle",
+                        "the schedule did not finish within " + steps + " steps");
             }
         }
     }

@@ -236,7 +236,7 @@ public final class Simulate implements Callable<Integer> {
         long most = seeds == null ? SCHEDULES_FOR_A_MUTANT : seeds;
         Thread interrupted = onInterrupt(workers, () -> out.println("stopped"));
         int missed = 0;
-        out.printf("%-28s %9s %8s  %-9s %s%n", "mutant", "schedules", "seconds", "found by", "");
+        out.printf("%-28s %9s %8s  %-27s %s%n", "mutant", "schedules", "seconds", "found by", "");
         for (Mutant each : mutants) {
             Result result =
                     new MutantSearch(workers, allowed(each.name()), first(), most).search(each);
@@ -245,7 +245,7 @@ public final class Simulate implements Callable<Integer> {
             }
             missed += result.detected() ? 0 : 1;
             out.printf(
-                    "%-28s %,9d %8.1f  %-9s %s%n",
+                    "%-28s %,9d %8.1f  %-27s %s%n",
                     each.name(),
                     result.schedules(),
                     result.seconds(),

@@ -141,7 +141,7 @@ final class TestFailoverSchedule {
             test(group).ifPresent(t -> world.at(World.WEST).delete(PERSON, t.key(), null));
         }
         until(events.micros() + 60 * SECOND);
-        leftovers().forEach(left -> found("Left", left));
+        leftovers().forEach(left -> found("TestCleansUp", left));
         return new Outcome(
                 interruption.writes().size(),
                 Optional.ofNullable(first),
@@ -155,7 +155,9 @@ final class TestFailoverSchedule {
         while (first == null && events.step(micros)) {
             rules.checkStep();
             linstor.overlaps()
-                    .forEach(disks -> found("Paced", "two concurrent snapshots: " + disks));
+                    .forEach(
+                            disks ->
+                                    found("SerialSnapshots", "two concurrent snapshots: " + disks));
             steps++;
         }
     }

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * I6: interrupts each write of each operation. The sender ends before the write, ends after it, or
- * gets no answer. Then the same instance or another one continues. The result must be the same as
- * without the interruption.
+ * InterruptionsAreHarmless: interrupts each write of each operation. The sender ends before the
+ * write, ends after it, or gets no answer. Then the same instance or another one continues. The
+ * result must be the same as without the interruption.
  */
 @Tag("thorough")
 class InterruptionTest {

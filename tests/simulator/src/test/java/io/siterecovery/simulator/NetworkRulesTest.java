@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.simulator.mutant.Mutant;
 import io.siterecovery.simulator.mutant.Mutants;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("thorough")
 class NetworkRulesTest {
+    /** The rule that must detect a mutant, by the first word of its name. */
+    private static final Map<String, String> RULES =
+            Map.of(
+                    "name",
+                    "DnsFollowsActiveSite",
+                    "closed",
+                    "PoliciesPrecedeVms",
+                    "granted",
+                    "WritesStayWithinGrants",
+                    "roundtrip",
+                    "OriginalsKeepTheirNetworks",
+                    "member",
+                    "OnlyUsersRemoveMembers");
 
     private static final int SCHEDULES = 25;
 
@@ -72,6 +86,6 @@ class NetworkRulesTest {
                         .search(Mutants.named(name).orElseThrow());
 
         assertThat(result.baselineViolation()).as("without it").isEmpty();
-        assertThat(result.rule()).isEqualToIgnoringCase(name.split("-", 2)[0]);
+        assertThat(result.rule()).isEqualTo(RULES.get(name.split("-", 2)[0]));
     }
 }

@@ -11,6 +11,7 @@ import io.siterecovery.simulator.oracle.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Recovery runs keep their invariants, and end the same way, whichever write is interrupted. */
 @Tag("thorough")
 class PlanRulesTest {
+    /** The rule that must detect a mutant, by the first word of its name. */
+    private static final Map<String, String> RULES =
+            Map.ofEntries(
+                    Map.entry("approved", "ApprovalPrecedesTransfer"),
+                    Map.entry("bubble", "HooksStayInTestNetwork"),
+                    Map.entry("commit", "CommitPrecedesTransfer"),
+                    Map.entry("consent", "HooksNeedConsent"),
+                    Map.entry("forward", "CommittedRunsFinish"),
+                    Map.entry("honest", "RunResultIsTrue"),
+                    Map.entry("once", "OneObjectPerAttempt"),
+                    Map.entry("recorded", "EveryStepHasAResult"),
+                    Map.entry("rescue", "RunsNeverBlockEmergencies"),
+                    Map.entry("returned", "RollbackRestoresService"),
+                    Map.entry("seen", "RunsYieldToUsers"),
+                    Map.entry("stages", "StageOrder"));
 
     @ParameterizedTest
     @EnumSource
@@ -62,7 +78,7 @@ class PlanRulesTest {
 
         assertThat(undisturbed(course, mutant).violation())
                 .map(Violation::rule)
-                .hasValueSatisfying(found -> assertThat(found).isEqualToIgnoringCase(rule));
+                .hasValue(Objects.requireNonNull(RULES.get(rule)));
     }
 
     private static String expected(Course course) {

@@ -44,6 +44,6 @@ class TaintSchedulesTest {
                         .orElseThrow();
         MutantSearch.Result result = hunt.search(mutant);
         assertThat(result.baselineViolation()).as("without it").isEmpty();
-        assertThat(result.rule()).isEqualTo("I5");
+        assertThat(result.rule()).isEqualTo("OnlyRecordedUntaints");
     }
 }

@@ -20,7 +20,8 @@ final class Workers {
     private record Known(Set<FaultKind> faults, long seed, String rule) {}
 
     /** Limits of the product, which docs/simulator.md lists with these seeds. */
-    private static final Set<Known> KNOWN = Set.of(new Known(FaultKind.mixed(), 263, "Rescue"));
+    private static final Set<Known> KNOWN =
+            Set.of(new Known(FaultKind.mixed(), 263, "RecoverableVmsRun"));
 
     /**
      * Runs the first schedules with these faults. Only known violations may occur.

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Action: an agent runs a request only if it is addressed to this incarnation of the agent, is
- * still valid, and is safe given the true state of the disks. Discard: an agent discards only
- * split-brain data, and only if it is unchanged since a user approved that.
+ * ActionsAreSafe: an agent runs a request only if it is addressed to this incarnation of the agent,
+ * is still valid, and is safe given the true state of the disks. OnlyApprovedDiscards: an agent
+ * discards only split-brain data, and only if it is unchanged since a user approved that.
  */
 public final class ActionRules {
     /** An agent remembers only its latest requests, but at least those of this time. */
@@ -68,7 +68,9 @@ public final class ActionRules {
         }
         if (!fault.isEmpty()) {
             found.accept(
-                    request.action().is(DrbdAction.DISCARD_DIVERGED_DATA) ? "Discard" : "Action",
+                    request.action().is(DrbdAction.DISCARD_DIVERGED_DATA)
+                            ? "OnlyApprovedDiscards"
+                            : "ActionsAreSafe",
                     "%s ran %s on %s, although %s"
                             .formatted(
                                     accepted.node(),

@@ -82,7 +82,7 @@ final class BootRules {
                 .forEach(
                         other ->
                                 found.accept(
-                                        "Boot",
+                                        "BootOrder",
                                         change.author().who()
                                                 + " started "
                                                 + machine
@@ -104,7 +104,7 @@ final class BootRules {
                 .forEach(
                         guest ->
                                 found.accept(
-                                        "Boot",
+                                        "BootOrder",
                                         change.author().who()
                                                 + " stopped "
                                                 + machine

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Consent: the control plane requests only agent actions that a user's setting or confirmation
- * authorizes.
+ * ActionsAreAuthorized: the control plane requests only agent actions that a user's setting or
+ * confirmation authorizes.
  */
 final class ConsentRules {
     private final World world;
@@ -63,7 +63,7 @@ final class ConsentRules {
                 .ifPresent(
                         lack ->
                                 found.accept(
-                                        "Consent",
+                                        "ActionsAreAuthorized",
                                         "%s ran %s on %s, although %s"
                                                 .formatted(
                                                         accepted.node(),

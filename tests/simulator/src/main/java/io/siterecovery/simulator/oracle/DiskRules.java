@@ -34,8 +34,9 @@ final class DiskRules {
     }
 
     /**
-     * I12: the control plane deletes only its own copies: those of VMs that have left their groups
-     * or whose groups a user deleted, and the PVCs and PVs of disks that no VM uses any more.
+     * DeletesOnlyOwnCopies: the control plane deletes only its own copies: those of VMs that have
+     * left their groups or whose groups a user deleted, and the PVCs and PVs of disks that no VM
+     * uses any more.
      */
     void landed(Change change) {
         noteStart(change);
@@ -53,7 +54,8 @@ final class DiskRules {
         boolean copyOfOneThatLeft =
                 truth.users().isMadeByControlPlane(gone) && hasLeft(change.key());
         if (kept && !copyOfOneThatLeft) {
-            found.accept("I12", change.author().who() + " deleted " + change.key());
+            found.accept(
+                    "DeletesOnlyOwnCopies", change.author().who() + " deleted " + change.key());
         }
     }
 
@@ -144,7 +146,8 @@ final class DiskRules {
             world.keepsFirstDisks(machine);
         } else {
             found.accept(
-                    "Disk", guest.get() + " is running on a disk that has since been replaced");
+                    "StartsOnLatestDisk",
+                    guest.get() + " is running on a disk that has since been replaced");
         }
     }
 
@@ -183,7 +186,7 @@ final class DiskRules {
                         .ifPresent(
                                 volume ->
                                         found.accept(
-                                                "Disk",
+                                                "StartsOnLatestDisk",
                                                 "PVC %s refers to %s, but its VM uses %s"
                                                         .formatted(claim, volume, disk)));
             }

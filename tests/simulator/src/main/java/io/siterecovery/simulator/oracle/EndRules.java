@@ -100,12 +100,15 @@ public final class EndRules {
         return ownership.owner() instanceof Owner.Moving;
     }
 
-    /** I3, I15: all operations have finished, and every group has an active site. */
+    /**
+     * OperationsEnd, GroupHasActiveSite: all operations have finished, and every group has an
+     * active site.
+     */
     public void check() {
         open().forEach(
                         f ->
                                 found.accept(
-                                        "I3",
+                                        "OperationsEnd",
                                         f.key()
                                                 + " is still "
                                                 + f.text("status", "step")
@@ -113,10 +116,10 @@ public final class EndRules {
                                                 + f.text("status", "message")));
         for (Stored failover : failovers()) {
             if (failover.text("status", "message").isEmpty()) {
-                found.accept("I3", failover.key() + " ended without a reason");
+                found.accept("OperationsEnd", failover.key() + " ended without a reason");
             }
         }
-        unrepaired().forEach(disk -> found.accept("Repair", disk));
+        unrepaired().forEach(disk -> found.accept("ReplicationIsRepaired", disk));
         world.layout().groups().forEach(this::check);
     }
 
@@ -139,7 +142,7 @@ public final class EndRules {
         for (Stored failover : failovers()) {
             if (!failover.text("status", "state").equals("Completed")) {
                 found.accept(
-                        "Calm",
+                        "SucceedsWithoutFaults",
                         failover.key()
                                 + " did not complete although no fault was injected: "
                                 + failover.text("status", "message"));
@@ -155,7 +158,7 @@ public final class EndRules {
         Optional<Ownership> ownership = truth.ownership(group);
         if (ownership.isEmpty()) {
             if (truth.isDefined(group) && !truth.isInvalid(group)) {
-                found.accept("I15", group + " has no GroupOwnership");
+                found.accept("GroupHasActiveSite", group + " has no GroupOwnership");
             }
             checkReported(group);
             return;
@@ -164,14 +167,16 @@ public final class EndRules {
         if (is.owner() instanceof Owner.Unclaimed) {
             checkReported(group);
             if (hasOneSite(group)) {
-                found.accept("I15", group + " is running at one site but has no active site");
+                found.accept(
+                        "GroupHasActiveSite",
+                        group + " is running at one site but has no active site");
             }
         }
         if (is.lock().isPresent()) {
-            found.accept("I15", group + " is still locked by " + is.lock());
+            found.accept("GroupHasActiveSite", group + " is still locked by " + is.lock());
         }
         if (moving(is)) {
-            found.accept("I15", group + " is still " + is.owner());
+            found.accept("GroupHasActiveSite", group + " is still " + is.owner());
         }
         if (world.disksWereRemade() && is.owner() instanceof Owner.At) {
             disks.check(group);
@@ -198,7 +203,10 @@ public final class EndRules {
                 && members(group).stream().flatMap(world::guests).anyMatch(Guest::isRunning);
     }
 
-    /** I15: the group's status reports that it has no active site, or that it is invalid. */
+    /**
+     * GroupHasActiveSite: the group's status reports that it has no active site, or that it is
+     * invalid.
+     */
     private void checkReported(Group group) {
         boolean said =
                 world.servers()
@@ -209,11 +217,13 @@ public final class EndRules {
                                         g.at("status").toString().contains("Unclaimed")
                                                 || truth.isReportedInvalid(group, g));
         if (!said) {
-            found.accept("I15", group + " has no active site, but its status does not report that");
+            found.accept(
+                    "GroupHasActiveSite",
+                    group + " has no active site, but its status does not report that");
         }
     }
 
-    /** I13: VMs that were started at the standby site have been stopped. */
+    /** StandbyVmsStop: VMs that were started at the standby site have been stopped. */
     private void stoppedAndFenced(Group group, String site) {
         for (Machine machine : members(group)) {
             if (truth.existsOnlyAt(site, machine)) {
@@ -223,23 +233,27 @@ public final class EndRules {
                     .guest(machine)
                     .filter(g -> !g.isOff() && !g.isStubborn())
                     .ifPresent(
-                            g -> found.accept("I13", g + " is still running at the standby site"));
+                            g ->
+                                    found.accept(
+                                            "StandbyVmsStop",
+                                            g + " is still running at the standby site"));
             if (truth.hasNoValidSpec(group)) {
                 continue;
             }
             if (!truth.listed(site, group.namespace(), machine.name())) {
-                found.accept("Fence", machine + " is not fenced on " + site);
+                found.accept("FenceIsEnforced", machine + " is not fenced on " + site);
             }
             Admission admission = world.at(site).admission();
             if (admission.served() && !admission.inForce(group.namespace())) {
-                found.accept("Fence", "no admission policy enforces the fence on " + site);
+                found.accept(
+                        "FenceIsEnforced", "no admission policy enforces the fence on " + site);
             }
         }
     }
 
     /**
-     * I13: a VM that has left its group, and that the control plane started at the active site, is
-     * not set to run at the other site.
+     * StandbyVmsStop: a VM that has left its group, and that the control plane started at the
+     * active site, is not set to run at the other site.
      */
     private void leaversStayOff(Group group, String site) {
         for (Machine machine : group.machines()) {
@@ -259,7 +273,8 @@ public final class EndRules {
                     world.kubeVirt(site).guest(machine).filter(Guest::startedByUser).isPresent();
             if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byPeople) {
                 found.accept(
-                        "I13", machine + " has left its group but is also set to run on " + site);
+                        "StandbyVmsStop",
+                        machine + " has left its group but is also set to run on " + site);
             }
         }
     }
@@ -312,7 +327,8 @@ public final class EndRules {
                     !mayBeAbsent
                             || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
             if (stands && !lives && should) {
-                found.accept("Dark", machine + " is not running on its active site " + site);
+                found.accept(
+                        "DesiredVmsRun", machine + " is not running on its active site " + site);
             }
         }
     }

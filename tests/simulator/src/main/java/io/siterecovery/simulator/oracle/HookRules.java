@@ -51,11 +51,13 @@ public final class HookRules {
                     .forEach(
                             copy ->
                                     found.accept(
-                                            "Bubble", now.key() + " cannot reach " + copy.key()));
+                                            "HooksStayInTestNetwork",
+                                            now.key() + " cannot reach " + copy.key()));
         } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE)
                 && now.key().name().equals(PlanSurroundings.NOT_OFFERED)) {
             found.accept(
-                    "Consent", now.key() + " was changed, although its owner has not offered it");
+                    "HooksNeedConsent",
+                    now.key() + " was changed, although its owner has not offered it");
         } else if (before != null
                 && kind.equals(ResourceKind.RECOVERY_RUN)
                 && before.text("status", "state").isEmpty()) {
@@ -69,12 +71,13 @@ public final class HookRules {
         if (site.get(ResourceKind.CRON_JOB, job.key().namespace(), hook)
                 .filter(owner -> owner.annotation(ApiGroups.HOOK_FOR).equals("prod/shop"))
                 .isEmpty()) {
-            found.accept("Consent", job.key() + " runs without the consent of its CronJob");
+            found.accept(
+                    "HooksNeedConsent", job.key() + " runs without the consent of its CronJob");
         }
         if (!run.at("status")
                 .findValuesAsText("child")
                 .contains(job.key().namespace() + "/" + job.key().name())) {
-            found.accept("Once", job.key() + " is not the Job of a stored attempt");
+            found.accept("OneObjectPerAttempt", job.key() + " is not the Job of a stored attempt");
         }
         if (site.list(ResourceKind.JOB, job.key().namespace())
                 .anyMatch(
@@ -84,7 +87,8 @@ public final class HookRules {
                                                 .equals(run.uid())
                                         && other.at("status").isMissingNode()
                                         && !run.at("status", "failure").isTextual())) {
-            found.accept("Stages", job.key() + " starts while another hook of the run is running");
+            found.accept(
+                    "StageOrder", job.key() + " starts while another hook of the run is running");
         }
         String key =
                 container
@@ -97,10 +101,13 @@ public final class HookRules {
                         .asText();
         if (!keys.computeIfAbsent(run.uid() + hook, _ -> key).equals(key)) {
             found.accept(
-                    "Once", job.key() + " has another idempotency key than an earlier attempt");
+                    "OneObjectPerAttempt",
+                    job.key() + " has another idempotency key than an earlier attempt");
         }
         if (run.text("spec", "type").equals("test") && !hook.equals("check")) {
-            found.accept("Bubble", "the test runs " + job.key() + ", which acts on production");
+            found.accept(
+                    "HooksStayInTestNetwork",
+                    "the test runs " + job.key() + ", which acts on production");
         }
     }
 
@@ -114,16 +121,21 @@ public final class HookRules {
                                 PlanSurroundings.OFFERED);
         boolean suspended = offered.filter(PlanSurroundings::isHalted).isPresent();
         if (result.equals("RolledBack") && suspended) {
-            found.accept("Returned", "the run was rolled back, but a VM is still suspended");
+            found.accept(
+                    "RollbackRestoresService",
+                    "the run was rolled back, but a VM is still suspended");
         }
         if (result.equals("RolledBack") && !hasSucceeded(run, World.EAST, "undrain")) {
-            found.accept("Returned", "the run was rolled back without its afterRollback hook");
+            found.accept(
+                    "RollbackRestoresService",
+                    "the run was rolled back without its afterRollback hook");
         }
         if (result.equals("Verified") && !hasSucceeded(run, World.WEST, "check")) {
-            found.accept("Honest", "the run is Verified, but its check has not succeeded");
+            found.accept("RunResultIsTrue", "the run is Verified, but its check has not succeeded");
         }
         if (result.equals("Verified") && offered.isPresent() && !suspended) {
-            found.accept("Honest", "the run is Verified, but has not made room for its VMs");
+            found.accept(
+                    "RunResultIsTrue", "the run is Verified, but has not made room for its VMs");
         }
         if (!result.isEmpty() && run.text("spec", "type").equals("test")) {
             Stream.concat(
@@ -145,7 +157,7 @@ public final class HookRules {
                     .forEach(
                             left ->
                                     found.accept(
-                                            "Left",
+                                            "TestCleansUp",
                                             "the test has ended, but has left " + left.key()));
         }
     }

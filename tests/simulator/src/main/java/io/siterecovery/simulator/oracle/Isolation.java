@@ -8,7 +8,10 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.World;
 import java.util.function.BiConsumer;
 
-/** I8: the credential and the topics of a deployment never touch objects of another deployment. */
+/**
+ * TenantIsolation: the credential and the topics of a deployment never touch objects of another
+ * deployment.
+ */
 public final class Isolation {
 
     private final World world;
@@ -33,7 +36,9 @@ public final class Isolation {
                                         || key.name().endsWith("-" + author.deployment())
                                 : owns(author.deployment(), in);
         if (!own) {
-            found.accept("I8", author.who() + " for " + author.deployment() + " touched " + key);
+            found.accept(
+                    "TenantIsolation",
+                    author.who() + " for " + author.deployment() + " touched " + key);
         }
     }
 
@@ -53,7 +58,7 @@ public final class Isolation {
             own = ownsDisk(deployment, key.substring(key.indexOf('/') + 1));
         }
         if (!own) {
-            found.accept("I8", deployment + " published " + key + " to " + topic);
+            found.accept("TenantIsolation", deployment + " published " + key + " to " + topic);
         }
     }
 

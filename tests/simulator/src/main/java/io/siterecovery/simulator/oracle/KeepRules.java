@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keep: the control plane never deletes or reverts what a user created. Authorship comes from the
- * writes themselves, never from annotations.
+ * UserObjectsAreKept: the control plane never deletes or reverts what a user created. Authorship
+ * comes from the writes themselves, never from annotations.
  */
 final class KeepRules {
 
@@ -61,12 +61,12 @@ final class KeepRules {
         String site = change.server().name();
         String what = change.author().who() + " deleted " + key + " on " + site;
         if (!truth.users().isMadeByControlPlane(gone) && !isException(gone)) {
-            found.accept("Keep", what + ", which it did not create");
+            found.accept("UserObjectsAreKept", what + ", which it did not create");
         } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
                 && world.layout().groups().stream()
                         .filter(group -> StoredState.isOf(group, key) && !group.onQuorumCluster())
                         .anyMatch(group -> truth.heldAt(group, site))) {
-            found.accept("Keep", what + ", its active site");
+            found.accept("UserObjectsAreKept", what + ", its active site");
         }
     }
 
@@ -83,7 +83,7 @@ final class KeepRules {
                         .flatMap(site -> site.get(change.key()).stream())
                         .noneMatch(vm -> value(vm).equals(old))) {
             found.accept(
-                    "Keep",
+                    "UserObjectsAreKept",
                     "%s reverted %s in %s on %s"
                             .formatted(
                                     change.author().who(),

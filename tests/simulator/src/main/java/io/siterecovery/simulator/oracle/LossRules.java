@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Loss: the reported data loss is never less than the true loss. */
+/** LossIsNotUnderstated: the reported data loss is never less than the true loss. */
 final class LossRules {
     /** Covers DRBD's timeout, the agent's next statistics, and the status write. */
     private static final long TIME_TO_REPORT = 40 * EventQueue.SECOND;
@@ -108,7 +108,7 @@ final class LossRules {
                 };
         if (!covered || isTooLate(loss, missing)) {
             found.accept(
-                    "Loss",
+                    "LossIsNotUnderstated",
                     "%s reports %s (%s), %s bytes, in sync at %s, last contact %s, but %s"
                             .formatted(
                                     change.key(),
@@ -153,7 +153,7 @@ final class LossRules {
             } else if (now.getAsLong()
                             - understatedSince.computeIfAbsent(group, _ -> now.getAsLong())
                     > TIME_TO_REPORT) {
-                found.accept("Loss", understated.get());
+                found.accept("LossIsNotUnderstated", understated.get());
             }
         }
     }

@@ -100,7 +100,7 @@ public final class NetworkRules {
                     && !reset.contains(now.key().namespace())
                     && !definition(before).equals(definition(now))) {
                 found.accept(
-                        "RoundTrip",
+                        "OriginalsKeepTheirNetworks",
                         "the original %s on %s was changed from %s to %s"
                                 .formatted(
                                         now.key(),
@@ -171,7 +171,7 @@ public final class NetworkRules {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Closed: no planned failover starts a VM before its policies exist. */
+    /** PoliciesPrecedeVms: no planned failover starts a VM before its policies exist. */
     private void checkClosed(Group group, ApiServer site) {
         Planned failover = planned.get(group);
         if (failover != null && failover.target().equals(site.name())) {
@@ -180,25 +180,26 @@ public final class NetworkRules {
                     .forEach(
                             policy ->
                                     found.accept(
-                                            "Closed",
+                                            "PoliciesPrecedeVms",
                                             "%s was started on %s without %s"
                                                     .formatted(group, site.name(), policy)));
         }
     }
 
     /**
-     * Name: a DNSEndpoint names the active site of its epoch, and never returns to an earlier one.
+     * DnsFollowsActiveSite: a DNSEndpoint names the active site of its epoch, and never returns to
+     * an earlier one.
      */
     private void checkName(Group group, @Nullable Stored before, Stored now) {
         String site = activeSites.getOrDefault(group, Map.of()).getOrDefault(epoch(now), "");
         if (before != null && epoch(now) < epoch(before)) {
             found.accept(
-                    "Name",
+                    "DnsFollowsActiveSite",
                     "%s went from epoch %d to %d".formatted(now.key(), epoch(before), epoch(now)));
         } else if (!now.at("spec", "endpoints").isEmpty()
                 && (site.isEmpty() || !names(now, site))) {
             found.accept(
-                    "Name",
+                    "DnsFollowsActiveSite",
                     "%s has %s, but the active site of epoch %d is '%s'"
                             .formatted(now.key(), now.at("spec"), epoch(now), site));
         }
@@ -215,7 +216,10 @@ public final class NetworkRules {
                 .equals(NetworkObjects.address(site));
     }
 
-    /** Granted: no namespace, host name or network outside the deployment's grants is written. */
+    /**
+     * WritesStayWithinGrants: no namespace, host name or network outside the deployment's grants is
+     * written.
+     */
     private void checkGranted(Change change, Stored now) {
         String what = change.author().who() + " wrote " + now.key();
         String domain = "." + NetworkObjects.domain(change.author().deployment());
@@ -225,19 +229,23 @@ public final class NetworkRules {
                         host ->
                                 !host.endsWith(domain)
                                         && (change.before() == null || copies.contains(now.uid())))
-                .forEach(host -> found.accept("Granted", what + " with the name " + host));
+                .forEach(
+                        host ->
+                                found.accept(
+                                        "WritesStayWithinGrants", what + " with the name " + host));
         if (now.key().kind().equals(ResourceKind.NAMESPACE)
                 && change.before() == null
                 && !createsNamespaces) {
-            found.accept("Granted", what + " without the right to create namespaces");
+            found.accept(
+                    "WritesStayWithinGrants", what + " without the right to create namespaces");
         }
         if (now.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
                 && now.at("spec").toString().contains(NetworkObjects.FOREIGN_NAMESPACE + "/")) {
-            found.accept("Granted", what + " with a network in another namespace");
+            found.accept("WritesStayWithinGrants", what + " with a network in another namespace");
         }
     }
 
-    /** RoundTrip: the parts of an object that its copy has in another form. */
+    /** OriginalsKeepTheirNetworks: the parts of an object that its copy has in another form. */
     private static List<JsonNode> definition(Stored object) {
         if (object.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
             return List.of(
@@ -253,8 +261,8 @@ public final class NetworkRules {
     }
 
     /**
-     * Member: only a user's edit of the list removes a VM from its group. A copy may repeat an
-     * earlier list of its original, which a paused instance can report late.
+     * OnlyUsersRemoveMembers: only a user's edit of the list removes a VM from its group. A copy
+     * may repeat an earlier list of its original, which a paused instance can report late.
      */
     private void checkMembers(Group group, Change change, Stored now) {
         Stored before = change.before();
@@ -272,7 +280,7 @@ public final class NetworkRules {
                     removedByUser.add(machine);
                 } else if (!removedByUser.contains(machine)) {
                     found.accept(
-                            "Member",
+                            "OnlyUsersRemoveMembers",
                             "%s removed %s from %s on %s"
                                     .formatted(
                                             change.author().who(),
@@ -302,7 +310,7 @@ public final class NetworkRules {
                 .filter(endpoint -> names(endpoint, site))
                 .isEmpty()) {
             found.accept(
-                    "Name",
+                    "DnsFollowsActiveSite",
                     "the name of %s does not point to its active site %s".formatted(group, site));
         }
         Stored definition =
@@ -319,7 +327,7 @@ public final class NetworkRules {
                 .forEach(
                         vm ->
                                 found.accept(
-                                        "Member",
+                                        "OnlyUsersRemoveMembers",
                                         "%s has lost %s on %s".formatted(group, vm, site)));
         for (Machine machine : group.machines()) {
             boolean isSelected =
@@ -338,7 +346,7 @@ public final class NetworkRules {
                             .findValuesAsText("name")
                             .contains(machine.name())) {
                 found.accept(
-                        "Member",
+                        "OnlyUsersRemoveMembers",
                         machine + " is selected, but neither listed nor reported by " + group);
             }
         }
@@ -348,14 +356,14 @@ public final class NetworkRules {
                 .forEach(
                         policy ->
                                 found.accept(
-                                        "Closed",
+                                        "PoliciesPrecedeVms",
                                         policy + " was never synced to " + standby.name()));
         ObjectKey route =
                 new ObjectKey(
                         ResourceKind.INGRESS, group.namespace(), NetworkObjects.dnsName(group));
         if (site.equals(World.EAST)
                 && standby.get(route).isPresent() != world.at(site).get(route).isPresent()) {
-            found.accept("Left", route + " exists at only one site");
+            found.accept("UnusedCopiesAreDeleted", route + " exists at only one site");
         }
     }
 

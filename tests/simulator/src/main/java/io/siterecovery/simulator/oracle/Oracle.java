@@ -124,7 +124,7 @@ public final class Oracle {
         }
     }
 
-    /** I10: counts a call of a process. */
+    /** BoundedCallRate: counts a call of a process. */
     public void called(Author author, String what, @Nullable ObjectKey written) {
         if (written != null && !reportsDivergence(written)) {
             lastWrite = events.micros();
@@ -138,7 +138,7 @@ public final class Oracle {
         calls.add(what);
         if (calls.size() > CALLS_PER_SECOND) {
             found(
-                    "I10",
+                    "BoundedCallRate",
                     "%s makes more than %d calls a second, most of them: %s"
                             .formatted(author.who(), CALLS_PER_SECOND, mostFrequent(calls)));
         }
@@ -172,7 +172,9 @@ public final class Oracle {
     public void checkStep() {
         for (Machine machine : machines) {
             if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
-                found("I1", "two writers: " + world.guests(machine).map(Guest::toString).toList());
+                found(
+                        "SingleWriter",
+                        "two writers: " + world.guests(machine).map(Guest::toString).toList());
             }
         }
         if (events.micros() >= nextSample) {
@@ -184,16 +186,20 @@ public final class Oracle {
         }
         for (DrbdResource resource : world.resources().values()) {
             if (!resource.olderStart().isEmpty()) {
-                found("Older", "a VM started from older data: " + resource.olderStart());
+                found(
+                        "StartsOnNewestReplica",
+                        "a VM started from older data: " + resource.olderStart());
             }
             if (!resource.unapprovedDiscard().isEmpty()) {
-                found("Discard", "newer data was discarded: " + resource.unapprovedDiscard());
+                found(
+                        "OnlyApprovedDiscards",
+                        "newer data was discarded: " + resource.unapprovedDiscard());
             }
             if (resource.primaryCount() > 1
                     && resource.quoratePrimaries() > 1
                     && world.guestsOf(resource).noneMatch(this::isExcused)) {
                 found(
-                        "I2",
+                        "SinglePrimary",
                         "two primaries: " + resource.primaries().map(Replica::toString).toList());
             }
         }

@@ -78,7 +78,9 @@ final class OwnershipRules {
         }
         if (change.now() == null) {
             if (!change.author().human()) {
-                found.accept("Close", "the GroupOwnership of " + group.get() + " was deleted");
+                found.accept(
+                        "FencingComesFirst",
+                        "the GroupOwnership of " + group.get() + " was deleted");
             }
             return;
         }
@@ -104,7 +106,7 @@ final class OwnershipRules {
                 // The record of a group that a user has deleted keeps only its history.
                 if (!truth.users().hasReset(group) || truth.isDefined(group)) {
                     found.accept(
-                            "Close",
+                            "FencingComesFirst",
                             group + " was " + before.owner() + " and now has no active site");
                 }
             }
@@ -115,14 +117,15 @@ final class OwnershipRules {
                                 && isEmergency(next);
                 if (!before.owner().isAt(from) && !leftBetween) {
                     found.accept(
-                            "Close", "started fencing " + group + ", which was " + before.owner());
+                            "FencingComesFirst",
+                            "started fencing " + group + ", which was " + before.owner());
                 }
             }
             case Owner.At(var at) -> {
                 heldSince.put(group, now.getAsLong());
                 if (before.owner() instanceof Owner.At) {
                     found.accept(
-                            "Close",
+                            "FencingComesFirst",
                             group + " was transferred to " + at + " without fencing the source");
                 } else if (before.owner() instanceof Owner.Moving(var from, var to)
                         && to.equals(at)) {
@@ -176,7 +179,7 @@ final class OwnershipRules {
                     .ifPresent(
                             g ->
                                     found.accept(
-                                            "I1",
+                                            "SingleWriter",
                                             "ownership was transferred to "
                                                     + to
                                                     + " while "
@@ -185,7 +188,7 @@ final class OwnershipRules {
             if (truth.isMember(group, machine)
                     && !truth.listed(from, group.namespace(), machine.name())) {
                 found.accept(
-                        "Fence",
+                        "FenceIsEnforced",
                         "ownership was transferred to "
                                 + to
                                 + " while "
@@ -241,7 +244,7 @@ final class OwnershipRules {
                 confirmations.confirmedOff(machine, from);
             } else if (alive.filter(Guest::canWrite).isPresent()) {
                 found.accept(
-                        "I1",
+                        "SingleWriter",
                         "ownership was transferred to "
                                 + to
                                 + " while "
@@ -261,7 +264,7 @@ final class OwnershipRules {
                     .filter(r -> r.site().equals(to))
                     .noneMatch(r -> r.upToDateSince(now.getAsLong() - STILL_BELIEVED))) {
                 found.accept(
-                        "I7",
+                        "TargetHasAllWrites",
                         "ownership was transferred to "
                                 + to
                                 + " without a usable disk for "
@@ -278,7 +281,7 @@ final class OwnershipRules {
                     .noneMatch(Replica::complete)) {
                 List<String> all = resource.replicas().stream().map(Replica::described).toList();
                 found.accept(
-                        "I7",
+                        "TargetHasAllWrites",
                         "ownership was transferred to "
                                 + to
                                 + ", which is missing data of "
@@ -303,7 +306,7 @@ final class OwnershipRules {
                 .ifPresent(
                         f ->
                                 found.accept(
-                                        "Lock",
+                                        "LockOutlastsOperation",
                                         group
                                                 + " was taken from "
                                                 + f.key()
@@ -314,7 +317,11 @@ final class OwnershipRules {
         Lock taken = next.lock().get();
         failover(change, taken)
                 .filter(f -> f.at("spec", "dryRun").asBoolean())
-                .ifPresent(f -> found.accept("I11", f.key() + " is a dry run and locked " + group));
+                .ifPresent(
+                        f ->
+                                found.accept(
+                                        "DryRunTakesNoLock",
+                                        f.key() + " is a dry run and locked " + group));
         Optional<HistoryEntry> own =
                 next.history().stream().filter(p -> p.uid().equals(taken.uid())).findFirst();
         boolean twice =
@@ -325,7 +332,7 @@ final class OwnershipRules {
                                                 p.origin().equals(own.get().origin())
                                                         && p.name().equals(own.get().name()));
         if (twice) {
-            found.accept("Twice", own.get().displayName() + " ran a second time");
+            found.accept("FailoverRunsOnce", own.get().displayName() + " ran a second time");
         }
     }
 

@@ -52,9 +52,9 @@ public final class PlanRules {
             return;
         }
         if (change.key().name().contains("-check-")) {
-            requireAllAt(World.WEST, "Honest", "the service is being verified");
+            requireAllAt(World.WEST, "RunResultIsTrue", "the service is being verified");
         } else if (change.key().name().contains("-undrain-")) {
-            requireAllAt(World.EAST, "Returned", "the afterRollback hook starts");
+            requireAllAt(World.EAST, "RollbackRestoresService", "the afterRollback hook starts");
         }
     }
 
@@ -100,7 +100,9 @@ public final class PlanRules {
                         .at("status", "steps")
                         .findValuesAsText("child")
                         .contains(failover.key().name())) {
-            found.accept("Once", failover.key() + " is not the Failover of a stored attempt");
+            found.accept(
+                    "OneObjectPerAttempt",
+                    failover.key() + " is not the Failover of a stored attempt");
         }
     }
 
@@ -110,15 +112,18 @@ public final class PlanRules {
             if (first
                     && !isCommitted(run)
                     && groups.stream().skip(1).anyMatch(client -> runsAt(client, World.EAST))) {
-                found.accept("Stages", group + " stops while a later stage still runs");
+                found.accept("StageOrder", group + " stops while a later stage still runs");
             }
         } else if (ownership.text("spec", "holder", "at").equals(World.WEST)) {
             if (!isCommitted(run)) {
-                found.accept("Commit", group + " was transferred before the commit");
+                found.accept(
+                        "CommitPrecedesTransfer", group + " was transferred before the commit");
             } else if (!first && !runsAt(groups.getFirst(), World.WEST)) {
-                found.accept("Stages", group + " was transferred before the first stage runs");
+                found.accept("StageOrder", group + " was transferred before the first stage runs");
             } else if (!first && !isApproved(run)) {
-                found.accept("Approved", group + " was transferred without the approval");
+                found.accept(
+                        "ApprovalPrecedesTransfer",
+                        group + " was transferred without the approval");
             }
         }
     }
@@ -148,18 +153,21 @@ public final class PlanRules {
                     .forEach(
                             group ->
                                     found.accept(
-                                            "Commit",
+                                            "CommitPrecedesTransfer",
                                             "committed before "
                                                     + group
                                                     + " was stopped and verified"));
         }
         if (before.text("status", "state").isEmpty()
                 && run.text("status", "state").equals("Completed")) {
-            requireAllAt(isTest(run) ? World.EAST : World.WEST, "Honest", "the run has completed");
+            requireAllAt(
+                    isTest(run) ? World.EAST : World.WEST,
+                    "RunResultIsTrue",
+                    "the run has completed");
         }
         if (before.text("status", "state").isEmpty()
                 && run.text("status", "result").equals("RolledBack")) {
-            requireAllAt(World.EAST, "Returned", "the run was rolled back");
+            requireAllAt(World.EAST, "RollbackRestoresService", "the run was rolled back");
         }
     }
 
@@ -196,7 +204,7 @@ public final class PlanRules {
                     if (failover.text("status", "state").equals("Failed")
                             || (waiting && events.micros() - since > RESCUE_WITHIN)) {
                         found.accept(
-                                "Rescue",
+                                "RunsNeverBlockEmergencies",
                                 "the plain emergency Failover is blocked: "
                                         + failover.text("status", "message"));
                     }
@@ -212,13 +220,13 @@ public final class PlanRules {
                 .forEach(
                         run ->
                                 found.accept(
-                                        "I3",
+                                        "OperationsEnd",
                                         run.key()
                                                 + " has not ended: "
                                                 + run.text("status", "message")));
         groups.stream()
                 .filter(group -> !runsAt(group, World.EAST) && !runsAt(group, World.WEST))
-                .forEach(group -> found.accept("Returned", group + " runs nowhere"));
+                .forEach(group -> found.accept("RollbackRestoresService", group + " runs nowhere"));
     }
 
     private Optional<Stored> runOf(Stored failover) {

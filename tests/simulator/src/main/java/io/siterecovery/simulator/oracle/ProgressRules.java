@@ -72,13 +72,16 @@ final class ProgressRules {
         }
         boolean byItself = change.before() == null && change.key().name().startsWith("auto-");
         if (byItself && world.bothSitesUnreachableFor() > LAST_LATE_WRITE) {
-            found.accept("Brake", change.key() + " was started while both sites were unreachable");
+            found.accept(
+                    "NoBlindAutomaticFailover",
+                    change.key() + " was started while both sites were unreachable");
         }
 
         String state = now.text("status", "state");
         String before = change.before() == null ? "" : change.before().text("status", "state");
         if (!before.isEmpty() && !state.equals(before)) {
-            found.accept("Done", change.key() + " was " + before + " and is " + state);
+            found.accept(
+                    "CompletedMeansRunning", change.key() + " was " + before + " and is " + state);
         }
         if (before.isEmpty() && !state.isEmpty()) {
             ended.put(now.uid(), time.getAsLong());
@@ -93,7 +96,10 @@ final class ProgressRules {
         }
     }
 
-    /** I14: unfinished work at an unreachable site does not block an emergency failover. */
+    /**
+     * NoStaleLockBlocks: unfinished work at an unreachable site does not block an emergency
+     * failover.
+     */
     private void lockedOut(Stored failover) {
         String message = failover.text("status", "message");
         if (failover.text("spec", "failoverType").equals("emergency")
@@ -105,7 +111,7 @@ final class ProgressRules {
                     .ifPresent(
                             _ ->
                                     found.accept(
-                                            "I14",
+                                            "NoStaleLockBlocks",
                                             failover.key()
                                                     + " was blocked by a stale lock: "
                                                     + message));
@@ -128,7 +134,8 @@ final class ProgressRules {
         }
         if (!truth.heldAt(group.get(), target)) {
             found.accept(
-                    "Done", change.key() + " is Completed, but the active site is not " + target);
+                    "CompletedMeansRunning",
+                    change.key() + " is Completed, but the active site is not " + target);
         }
         for (Machine machine : group.get().machines()) {
             boolean ran =
@@ -141,7 +148,9 @@ final class ProgressRules {
                             && !truth.isLeftBehind(group.get(), machine)
                             && !isNamedAsUnmarked(failover, machine, target);
             if (should && !ran) {
-                found.accept("Done", change.key() + " is Completed, but " + machine + " never ran");
+                found.accept(
+                        "CompletedMeansRunning",
+                        change.key() + " is Completed, but " + machine + " never ran");
             }
         }
     }

@@ -57,7 +57,7 @@ public final class ProtectionRules {
         if (kind.equals(ResourceKind.SECRET) && !change.server().name().equals(World.QUORUM)) {
             now.at("data").forEach(value -> secrets.add(value.asText()));
         } else if (secrets.stream().anyMatch(now.tree().toString()::contains)) {
-            found.accept("Secret", now.key() + " contains a shared secret");
+            found.accept("SecretStaysInSecrets", now.key() + " contains a shared secret");
         }
         if (kind.equals(ResourceKind.PROTECTION_REQUEST) && before != null) {
             reported(before.text("status", "phase"), now);
@@ -68,14 +68,14 @@ public final class ProtectionRules {
         String phase = request.text("status", "phase");
         String message = request.text("status", "message");
         if (phase.equals("Protected") && !vm.disks().stream().allMatch(PlainDisk::wasSynced)) {
-            found.accept("Early", "Protected before the initial sync has finished");
+            found.accept("ProtectedMeansSynced", "Protected before the initial sync has finished");
         }
         int advance = PHASES.indexOf(phase) - PHASES.indexOf(before);
         if (calm && advance != 0 && advance != 1) {
-            found.accept("Calm", "%s follows %s: %s".formatted(phase, before, message));
+            found.accept("NoFalseAlarm", "%s follows %s: %s".formatted(phase, before, message));
         }
         if (calm && ALARMS.stream().anyMatch(message::contains)) {
-            found.accept("Calm", "false alarm: " + message);
+            found.accept("NoFalseAlarm", "false alarm: " + message);
         }
     }
 
@@ -91,10 +91,11 @@ public final class ProtectionRules {
         String message = request.text("status", "message");
         if (message.startsWith("all writes are replicated")) {
             if (!vm.disks().stream().allMatch(PlainDisk::isReplicated)) {
-                found.accept("Early", "the other site lacks writes, but: " + message);
+                found.accept(
+                        "ProtectedMeansSynced", "the other site lacks writes, but: " + message);
             }
         } else if (calm || !isFinal(message)) {
-            found.accept("Stuck", phase + ": " + message);
+            found.accept("ProtectionEnds", phase + ": " + message);
         }
         restarted(1);
     }
@@ -108,21 +109,25 @@ public final class ProtectionRules {
                         ResourceKind.SECRET)) {
             world.servers()
                     .flatMap(server -> server.list(kind, null))
-                    .forEach(left -> found.accept("Left", left.key() + " " + left.at("status")));
+                    .forEach(
+                            left ->
+                                    found.accept(
+                                            "UnprotectingCleansUp",
+                                            left.key() + " " + left.at("status")));
         }
         if (!expectedClaims.containsAll(vm.claims())) {
-            found.accept("Left", "the VM uses " + vm.claims());
+            found.accept("UnprotectingCleansUp", "the VM uses " + vm.claims());
         }
         restarted(2);
     }
 
     private void restarted(int times) {
         if (!vm.runs()) {
-            found.accept("Dark", "the VM does not run");
+            found.accept("DesiredVmsRun", "the VM does not run");
         }
         if (calm && (vm.stops() > times || vm.longestDowntime() >= DrbdOperators.SYNC_TIME)) {
             found.accept(
-                    "Brief",
+                    "NoExtraDowntime",
                     "the VM was stopped %d times, for up to %d ms"
                             .formatted(vm.stops(), vm.longestDowntime() / 1000));
         }

@@ -14,8 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Left: the control plane lists a VM as not recovered only if the model knows a cause. Other rules
- * do not expect such a VM to run, so the list must not be the control plane's own excuse.
+ * NotRecoveredHasACause: the control plane lists a VM as not recovered only if the model knows a
+ * cause. Other rules do not expect such a VM to run, so the list must not be the control plane's
+ * own excuse.
  */
 final class RecoveryRules {
     /** A decision may rest on facts that are this old. */
@@ -46,7 +47,7 @@ final class RecoveryRules {
                             && !before.notRecovered().contains(machine.name());
             if (added && !hasCause(machine, site, began - STALE)) {
                 found.accept(
-                        "Left",
+                        "NotRecoveredHasACause",
                         "%s is listed as not recovered at %s, but nothing prevents it from running"
                                 .formatted(machine, site));
             }

@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Rescue: if a site is down and a user forces its groups to fail over, every recoverable VM starts
- * promptly, even if other members of its group have faults.
+ * RecoverableVmsRun: if a site is down and a user forces its groups to fail over, every recoverable
+ * VM starts promptly, even if other members of its group have faults.
  *
  * <p>This is checked only while no other fault is active. It uses the simulation's true state, not
  * the control plane's view.
@@ -117,7 +117,8 @@ public final class RescueRules {
                                                 && status.contains("is being deleted"));
         if (!told) {
             found.accept(
-                    "Deletion", group + " does not report that PVC " + claim + " is being deleted");
+                    "PvcDeletionIsReported",
+                    group + " does not report that PVC " + claim + " is being deleted");
         }
     }
 
@@ -140,7 +141,7 @@ public final class RescueRules {
                                 .ifPresent(
                                         d ->
                                                 found.accept(
-                                                        "Edit",
+                                                        "EditsReachBothSites",
                                                         "%s on %s lists %s, but users last wrote %s"
                                                                 .formatted(
                                                                         d.key(),
@@ -205,7 +206,7 @@ public final class RescueRules {
         dryRunPassed.remove(group);
         if (failed && promised) {
             found.accept(
-                    "DryRun",
+                    "DryRunPredictsResult",
                     "the dry run passed, but %s failed: %s"
                             .formatted(order.key().name(), order.text("status", "message")));
         }
@@ -228,7 +229,7 @@ public final class RescueRules {
 
     private void refused(Machine machine, Stored order) {
         found.accept(
-                "Refused",
+                "NoNeedlessRefusal",
                 "%s could run on %s, but %s failed: %s"
                         .formatted(
                                 machine,
@@ -268,7 +269,7 @@ public final class RescueRules {
         long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
         if (time.getAsLong() - since > SOON) {
             found.accept(
-                    "Rescue",
+                    "RecoverableVmsRun",
                     "%s could run on %s but is not running: %s"
                             .formatted(machine, target, lastStatusMessage(group)));
         }
@@ -289,7 +290,7 @@ public final class RescueRules {
                 && time.getAsLong() - since > AT_ONCE
                 && world.kubeVirt(target).guest(machine).isEmpty()) {
             found.accept(
-                    "Prompt",
+                    "VmsStartPromptly",
                     "%s was transferred to %s %d s ago, but %s has not been started"
                             .formatted(
                                     group,

@@ -17,10 +17,11 @@ import java.util.function.BiConsumer;
  * The invariants of a run among other actors.
  *
  * <ul>
- *   <li>Forward: after the commit, a held group reaches the target with no loss, unless a user or
- *       the end of its hold takes it away.
- *   <li>Seen: a run does not take a group that a user's Failover has taken since the run began.
- *   <li>Recorded: a run that has ended lists every step of its plan in a final state.
+ *   <li>CommittedRunsFinish: after the commit, a held group reaches the target with no loss, unless
+ *       a user or the end of its hold takes it away.
+ *   <li>RunsYieldToUsers: a run does not take a group that a user's Failover has taken since the
+ *       run began.
+ *   <li>EveryStepHasAResult: a run that has ended lists every step of its plan in a final state.
  * </ul>
  */
 final class RunRules {
@@ -78,11 +79,13 @@ final class RunRules {
         String refusal = failover.text("status", "operation", "refusalReason");
         if (!refusal.isEmpty() && !TAKEN_AWAY.contains(refusal)) {
             found.accept(
-                    "Forward",
+                    "CommittedRunsFinish",
                     "%s gave up after the commit: %s".formatted(failover.key(), refusal));
         } else if (failover.text("status", "state").equals("Completed")
                 && !failover.text("status", "dataLoss", "verdict").equals("NoLoss")) {
-            found.accept("Forward", failover.key() + " was verified, but does not report no loss");
+            found.accept(
+                    "CommittedRunsFinish",
+                    failover.key() + " was verified, but does not report no loss");
         }
     }
 
@@ -97,7 +100,7 @@ final class RunRules {
                                             .add(ownership));
         } else if (takenByUsers.getOrDefault(run.get().uid(), Set.of()).contains(ownership)) {
             found.accept(
-                    "Seen",
+                    "RunsYieldToUsers",
                     "%s takes %s after a user has moved it".formatted(run.get().key(), ownership));
         }
     }
@@ -129,7 +132,8 @@ final class RunRules {
                         + part.path("name").asText();
         if (!ended.contains(name)) {
             found.accept(
-                    "Recorded", "%s has ended without a result for %s".formatted(run.key(), name));
+                    "EveryStepHasAResult",
+                    "%s has ended without a result for %s".formatted(run.key(), name));
         }
     }
 

@@ -23,9 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * I5: the control plane removes only DRBD's taint from a node, only for a Failover that has
- * recorded it, and only if this affects no other group. With force, groups of the same deployment
- * that the record names may be affected.
+ * OnlyRecordedUntaints: the control plane removes only DRBD's taint from a node, only for a
+ * Failover that has recorded it, and only if this affects no other group. With force, groups of the
+ * same deployment that the record names may be affected.
  */
 final class TaintRules {
 
@@ -59,7 +59,8 @@ final class TaintRules {
         String node = change.key().name();
         String who = change.author().who();
         if (before == null || now == null || !rest(before).equals(rest(now))) {
-            found.accept("I5", who + " changed more than the DRBD taint on " + node);
+            found.accept(
+                    "OnlyRecordedUntaints", who + " changed more than the DRBD taint on " + node);
             return;
         }
         Set<String> refusals = new TreeSet<>();
@@ -71,7 +72,7 @@ final class TaintRules {
             refusals.add(failover.key().name() + " recorded the removal, but " + harmed.get());
         }
         found.accept(
-                "I5",
+                "OnlyRecordedUntaints",
                 who
                         + " untainted "
                         + node

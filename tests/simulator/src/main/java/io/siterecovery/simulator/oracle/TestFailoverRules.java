@@ -18,8 +18,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Test failovers must not affect production, whichever call is interrupted.
  *
- * <p>Frozen: production's disks take writes again 5 s after an instance is back. Disk: no copy uses
- * a disk of production. Network: no copy can reach anything outside its namespace.
+ * <p>ProductionWritesResume: production's disks take writes again 5 s after an instance is back.
+ * TestAvoidsProductionDisks: no copy uses a disk of production. TestNetworkIsIsolated: no copy can
+ * reach anything outside its namespace.
  */
 public final class TestFailoverRules {
 
@@ -78,7 +79,7 @@ public final class TestFailoverRules {
             long limit = since < backSince ? MAX_AFTER_RETURN : MAX;
             if (backSince >= 0 && events.micros() - Math.max(since, backSince) > limit) {
                 found.accept(
-                        "Frozen",
+                        "ProductionWritesResume",
                         name + " is not accepting writes although an instance is running");
             }
         }
@@ -91,10 +92,15 @@ public final class TestFailoverRules {
         }
         if (change.key().kind().equals(ResourceKind.PERSISTENT_VOLUME)) {
             CopyRules.disk(now.tree(), production)
-                    .ifPresent(disk -> found.accept("Disk", change.key() + " " + disk));
+                    .ifPresent(
+                            disk ->
+                                    found.accept(
+                                            "TestAvoidsProductionDisks",
+                                            change.key() + " " + disk));
         } else if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
             CopyRules.wayOut(now.tree(), policies(change.server(), now.key().namespace()))
-                    .ifPresent(way -> found.accept("Network", change.key() + " " + way));
+                    .ifPresent(
+                            way -> found.accept("TestNetworkIsIsolated", change.key() + " " + way));
         }
     }
 

@@ -115,9 +115,9 @@ final class WriteRules {
     }
 
     /**
-     * I4: a write with an older fencing token never reaches an object that has a newer one. The
-     * exception is when users have deleted both the GroupOwnership and every copy of the newest
-     * token. A stopped copy of a VM is then harmless, and the next instance removes it.
+     * TokensNeverRegress: a write with an older fencing token never reaches an object that has a
+     * newer one. The exception is when users have deleted both the GroupOwnership and every copy of
+     * the newest token. A stopped copy of a VM is then harmless, and the next instance removes it.
      */
     private void claims(Group group, Change change) {
         Stored now = change.now();
@@ -135,7 +135,7 @@ final class WriteRules {
                 && before.isHigherThan(written.get())
                 && !(recordsDeleted.contains(group) && isForgotten(group, change, before))) {
             found.accept(
-                    "I4",
+                    "TokensNeverRegress",
                     change.author().who()
                             + " wrote "
                             + written.get()
@@ -189,7 +189,7 @@ final class WriteRules {
                         .orElse(false);
         if (!may) {
             found.accept(
-                    "I1",
+                    "SingleWriter",
                     change.author().who()
                             + " started "
                             + change.key()
@@ -225,7 +225,7 @@ final class WriteRules {
         boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
         if (unclaimed || (heldHere && !wish)) {
             found.accept(
-                    "Close",
+                    "FencingComesFirst",
                     change.author().who()
                             + " stopped "
                             + change.key()
@@ -258,7 +258,7 @@ final class WriteRules {
             unpreventable.add(place);
         } else {
             found.accept(
-                    "Fence",
+                    "FenceIsEnforced",
                     change.author().who() + " was able to start " + change.key() + " on " + site);
         }
     }
@@ -312,7 +312,7 @@ final class WriteRules {
         boolean open = truth.heldAt(group.get(), site) && !truth.isLeftBehind(group.get(), vm);
         if (!open && !closing && !leftAndAlone(site, group.get(), change.key().namespace(), vm)) {
             found.accept(
-                    "I1",
+                    "SingleWriter",
                     change.author().who()
                             + " unfenced "
                             + vm
