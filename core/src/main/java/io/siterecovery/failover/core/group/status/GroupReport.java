@@ -6,7 +6,6 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.diagnosis.RiskRecord;
 import io.siterecovery.failover.core.failover.MissingPrerequisite;
-import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
@@ -18,19 +17,13 @@ import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
-import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
 import io.siterecovery.failover.core.group.membership.Validation;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
-import io.siterecovery.failover.core.group.model.InvalidEdit;
-import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
-import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
-import io.siterecovery.failover.core.group.power.IdleVms;
 import io.siterecovery.failover.core.group.power.MigratedVms;
 import io.siterecovery.failover.core.group.power.PowerConflict;
 import io.siterecovery.failover.core.group.power.Sides;
@@ -39,7 +32,6 @@ import io.siterecovery.failover.core.group.reachability.ReachableCondition;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
-import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ManualCommand;
@@ -50,7 +42,6 @@ import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.UnprotectedVm;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +62,7 @@ public final class GroupReport {
     private final ReplicationHealth replication;
     private final StartResources startResources;
     private final UnrecoveredVms unmoved;
-    private final IdleVms idle;
+    private final GroupValidation validations;
     private final TestHistory tests;
     private final DivergedVms diverged;
     private final MemberStatuses memberStatuses;
@@ -81,9 +72,8 @@ public final class GroupReport {
      * These values are computed when they are first needed, because most decisions need only a few
      * of them.
      */
-    private final Map<ClusterId, Validation> validations = new HashMap<>();
-
     private @Nullable SyncState syncState;
+
     private @Nullable ReadinessConditions readiness;
 
     private @Nullable List<Condition> shared;
@@ -97,7 +87,7 @@ public final class GroupReport {
         this.replication =
                 new ReplicationHealth(
                         observed.replication(), sites, observed.activeSite(), observed.now());
-        this.idle = new IdleVms(observed);
+        this.validations = new GroupValidation(observed, this::isBeingCopiedTo);
         this.tests = new TestHistory(observed);
         this.startResources = new StartResources(observed);
         this.unmoved = UnrecoveredVms.of(observed, startResources);
@@ -109,21 +99,12 @@ public final class GroupReport {
 
     /** The validation errors at the active site; empty while that site is unreachable. */
     public Optional<String> failure() {
-        return primarySite()
-                .filter(Site::known)
-                .map(this::validation)
-                .filter(v -> !v.faults().isEmpty())
-                .map(v -> String.join("; ", v.faults()));
+        return validations.failure();
     }
 
     /** Whether at least one member can be protected at the site where the group's VMs run. */
     public boolean hasValidMembers() {
-        return observed.restrictions().refusesProtection().isEmpty()
-                && primarySite()
-                        .filter(Site::known)
-                        .map(this::validation)
-                        .filter(v -> v.validMembers() > 0)
-                        .isPresent();
+        return validations.hasValidMembers();
     }
 
     /** The group's replication health, evaluated for a failover from the active site. */
@@ -266,9 +247,10 @@ public final class GroupReport {
         List<String> warnings = new ArrayList<>(replication.remarks());
         warnings.addAll(TwoPrimaries.remarks(observed));
         new GroupFit(observed).invalidOverride().ifPresent(warnings::add);
-        primarySite()
+        validations
+                .activeSite()
                 .filter(Site::known)
-                .map(site -> validation(site).warnings())
+                .map(site -> validations.at(site).warnings())
                 .ifPresent(warnings::addAll);
         return warnings;
     }
@@ -312,86 +294,32 @@ public final class GroupReport {
      * if it is unchanged.
      */
     public Optional<ProtectionGroupStatus> ofQuorumCluster(Copy quorum) {
-        return primarySite()
+        return validations
+                .activeSite()
                 .map(site -> status(quorum, site))
-                .filter(s -> !same(s, quorum.status()));
+                .filter(s -> !s.equals(quorum.status()));
     }
 
     private void write(
             Optional<ClusterId> cluster, Copy copy, Site site, List<WriteStatus> writes) {
         ProtectionGroupStatus fresh = status(copy, site);
-        if (!same(fresh, copy.status())) {
+        if (!fresh.equals(copy.status())) {
             writes.add(new WriteStatus(cluster, copy.meta().resourceVersion(), fresh));
         }
-    }
-
-    private static boolean same(ProtectionGroupStatus fresh, ProtectionGroupStatus stored) {
-        return fresh.equals(stored);
-    }
-
-    private Validation validation(Site site) {
-        return validations.computeIfAbsent(site.cluster(), _ -> validated(site));
-    }
-
-    private Validation validated(Site site) {
-        boolean primary = primarySite().filter(site::equals).isPresent();
-        boolean unclaimed =
-                observed.ownership()
-                        .map(o -> o.ownership().owner() instanceof Owner.Unclaimed)
-                        .orElse(true);
-        boolean wishedRunning = observed.definition().filter(d -> !d.desiresStopped()).isPresent();
-        Optional<String> refused =
-                unclaimed ? observed.restrictions().refusesProtection() : Optional.empty();
-        return primary
-                ? Validation.asPrimary(
-                                site,
-                                member ->
-                                        wishedRunning
-                                                && (unclaimed
-                                                        ? !ActiveSiteSelection.wasOwned(observed)
-                                                                && member.power() == Power.DOWN
-                                                        : idle.neverRan(site, member))
-                                                && !idle.areOwned(),
-                                observed.bootOrder(),
-                                new ReplicatedDisks(observed))
-                        .and(refused)
-                        .and(new MisplacedMembers(observed).fault())
-                : Validation.asStandby(
-                        site,
-                        observed.bootOrder(),
-                        isBeingCopiedTo(site.cluster()),
-                        new ReplicatedDisks(observed));
-    }
-
-    /**
-     * The current or next active site. Falls back to the site where the group was created, then to
-     * the site where its VMs run.
-     */
-    private Optional<Site> primarySite() {
-        Optional<ClusterId> holder =
-                observed.ownership().flatMap(o -> o.ownership().owner().home());
-        return holder.or(() -> ActiveSiteSelection.select(observed))
-                .or(() -> observed.definition().flatMap(Definition::at))
-                .or(
-                        () ->
-                                observed.sites().stream()
-                                        .filter(Site::anyRunning)
-                                        .map(Site::cluster)
-                                        .findFirst())
-                .or(() -> sites.stream().findFirst())
-                .flatMap(observed::site);
     }
 
     private ProtectionGroupStatus status(Copy copy, Site site) {
         // VMs beyond the deployment's limit are reported here but do not block a failover, which
         // proceeds without them.
         Validation validation =
-                validation(site)
+                validations
+                        .at(site)
                         .and(observed.restrictions().refusesMembers())
-                        .and(invalidEdits(copy));
+                        .and(validations.invalidEdits(copy));
         ProtectionGroupStatus before = copy.status();
         Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
-        List<MemberStatus> members = memberStatuses.of(site, primarySite().orElse(site), before);
+        List<MemberStatus> members =
+                memberStatuses.of(site, validations.activeSite().orElse(site), before);
         DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
         ProtectionGroupStatus status =
                 new ProtectionGroupStatus(
@@ -410,7 +338,7 @@ public final class GroupReport {
                         conditions(validation, before, copy.meta().generation()),
                         tests.last().orElse(null),
                         RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
-                        unprotected(),
+                        validations.unprotected(),
                         observed.quorumClusterListed()
                                 ? observed.planStage().orElse(null)
                                 : before.planStage(),
@@ -451,32 +379,6 @@ public final class GroupReport {
                         .map(command -> new ManualCommand(null, command))
                         .toList(),
                 observed.now());
-    }
-
-    /** Every object reports them, because pgctl and the console show only one. */
-    private Optional<String> invalidEdits(Copy reporter) {
-        List<String> faults = new ArrayList<>();
-        for (Site site : observed.sites()) {
-            boolean own = site.object().filter(reporter::equals).isPresent();
-            site.invalidEdit()
-                    .filter(_ -> site.known())
-                    .map(InvalidEdit::why)
-                    .ifPresent(why -> faults.add(own ? why : "on " + site.cluster() + ", " + why));
-        }
-        return faults.stream().reduce((one, other) -> one + "; " + other);
-    }
-
-    private @Nullable List<UnprotectedVm> unprotected() {
-        List<UnprotectedVm> all =
-                primarySite()
-                        .map(
-                                site ->
-                                        UnprotectedMembers.of(
-                                                observed,
-                                                site,
-                                                validation(site).faults().isEmpty()))
-                        .orElse(List.of());
-        return all.isEmpty() ? null : all;
     }
 
     private List<Condition> conditions(
