@@ -28,7 +28,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Rules R, Q, F and N: when the target of an emergency failover may start.
+ * Decides whether the target of an emergency failover may start. It may if no other node can write,
+ * by one of three rules:
+ *
+ * <ul>
+ *   <li>R: the source is reachable, and its VMs have stopped.
+ *   <li>Q: the source is unreachable, and the target's replicas have DRBD's quorum.
+ *   <li>F: neither is proven, and a user has confirmed that the source is off.
+ * </ul>
+ *
+ * <p>Rule N lists the vetoes, which forbid a start under all three. The letters are stored in a
+ * Failover's status.
  *
  * <p>The rules apply to all volumes of all VMs, as every replica of the target reports them.
  * Unreachable never means stopped. A user's confirmation replaces only facts that DRBD cannot know.
@@ -142,7 +152,7 @@ public final class EmergencyProof {
      */
     public static List<ProofGap> never(Situation at) {
         EmergencyProof proof = new EmergencyProof(at);
-        proof.resources.forEach(proof::never);
+        proof.resources.forEach(proof::addVetoes);
         return proof.gaps.toList();
     }
 
@@ -214,7 +224,7 @@ public final class EmergencyProof {
 
     private Evidence evaluate() {
         unknown();
-        resources.forEach(this::never);
+        resources.forEach(this::addVetoes);
         resources.forEach(this::flaws);
         if (at.sourceReachable()) {
             stopped();
@@ -255,7 +265,7 @@ public final class EmergencyProof {
         }
     }
 
-    private void never(String resource, TargetReplicas replicas) {
+    private void addVetoes(String resource, TargetReplicas replicas) {
         for (NodeReport report : replicas.reporting()) {
             report.state().peers().forEach(peer -> writer(resource, replicas, report, peer));
             if (replicas.isBehind(report)) {
