@@ -9,7 +9,12 @@ import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.group.membership.CopiedLabels;
 import io.siterecovery.failover.core.group.membership.CopyOrigin;
-import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.GroupParser;
+import io.siterecovery.failover.core.group.membership.GroupParser.ParsedGroup;
+import io.siterecovery.failover.core.group.membership.GroupResolver;
+import io.siterecovery.failover.core.group.membership.GroupResolver.ClusterState;
+import io.siterecovery.failover.core.group.membership.ResolvedGroup;
+import io.siterecovery.failover.core.group.membership.ResolvedGroup.Source;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
@@ -20,12 +25,9 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.GroupOwnershipSpec;
-import io.siterecovery.model.MalformedResource;
 import io.siterecovery.model.ProtectionGroupSpec;
-import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
@@ -48,13 +50,11 @@ final class GroupRegister {
     private final Tenant tenant;
     private final List<ClusterId> sites;
     private final Deployment deployment;
-    private final CopyOrigins origins;
+    private final GroupParser parser;
     private final ParsedResourceCache parsed = new ParsedResourceCache();
 
-    /**
-     * Definitions cached for the current view version, since each reconcile needs them many times.
-     */
-    private final Map<GroupId, Optional<Definition>> definitions = new HashMap<>();
+    /** Cached for the current view version, since each reconcile needs them many times. */
+    private final Map<GroupId, ResolvedGroup> resolved = new HashMap<>();
 
     private long readAt = -1;
     private ActiveGroups counted = ActiveGroups.NONE;
@@ -65,12 +65,12 @@ final class GroupRegister {
         this.tenant = tenant;
         this.sites = sites;
         this.deployment = deployment;
-        this.origins = new CopyOrigins(view, tenant.namespace(), sites);
+        this.parser = new GroupParser(tenant.namespace(), tenant::ownsNamespace);
     }
 
     void dropCaches() {
         parsed.forget();
-        definitions.clear();
+        resolved.clear();
     }
 
     /**
@@ -87,7 +87,7 @@ final class GroupRegister {
             }
         }
         quorumFacts(ResourceKind.PROTECTION_GROUP)
-                .forEach((name, fact) -> quorumGroup(name, fact).ifPresent(groups::add));
+                .forEach((name, _) -> quorumGroup(name).ifPresent(groups::add));
         quorumFacts(ResourceKind.GROUP_OWNERSHIP)
                 .forEach(
                         (name, fact) -> {
@@ -104,10 +104,7 @@ final class GroupRegister {
     /** Whether this is one of {@link #groups()}. */
     boolean has(GroupId group) {
         return sites.stream().anyMatch(site -> object(site, group).isPresent())
-                || quorumFact(ResourceKind.PROTECTION_GROUP, group.name())
-                        .flatMap(fact -> quorumGroup(group.name(), fact))
-                        .filter(group::equals)
-                        .isPresent()
+                || isOnQuorumCluster(group)
                 || ownership(group).filter(observed -> counts(observed, group)).isPresent();
     }
 
@@ -199,208 +196,63 @@ final class GroupRegister {
 
     /** The group's object in {@code dr-<d>}, if it is defined there. */
     Optional<Copy> quorumCopy(GroupId group) {
-        return quorumFact(ResourceKind.PROTECTION_GROUP, group.name())
-                .filter(_ -> !deployment.leaving(group.namespace()))
-                .filter(f -> quorumGroup(group.name(), f).filter(group::equals).isPresent())
-                .flatMap(this::copy);
+        return parsedOnQuorumCluster(group.name())
+                .filter(_ -> !deployment.leaving(group.namespace()) && isOnQuorumCluster(group))
+                .flatMap(ParsedGroup::object);
     }
 
     /** The object as it is stored, even if it is invalid. */
     Optional<Copy> storedObject(ClusterId site, GroupId group) {
-        return object(site, group).flatMap(this::copy);
+        return parsedAt(site, group).flatMap(ParsedGroup::object);
     }
 
     Optional<Copy> siteCopy(ClusterId site, GroupId group) {
-        return object(site, group)
-                .flatMap(this::copy)
-                .map(copy -> origins.asObserved(site, group, copy, () -> ownership(group)))
-                .filter(
-                        copy ->
-                                !deployment.leaving(group.namespace())
-                                        || CopyOrigin.isDeletable(group, copy))
-                .filter(
-                        copy ->
-                                InvalidGroups.fault(copy.spec(), group.namespace(), tenant)
-                                        .isEmpty())
-                .map(copy -> copy.isManagedCopy() ? copy : recreated(site, group, copy));
+        return Optional.ofNullable(resolved(group).objects().get(site));
     }
 
     Optional<InvalidEdit> invalidEdit(ClusterId site, GroupId group) {
-        return object(site, group)
-                .flatMap(fact -> copy(fact).map(copy -> new InvalidEdit(copy, fault(group, fact))))
-                .filter(edit -> !edit.why().isEmpty() && definition(group).isPresent());
-    }
-
-    /**
-     * Treats an object as the copy if a user created it while the original's site was unreachable,
-     * or if it was the copy before.
-     */
-    private Copy recreated(ClusterId site, GroupId group, Copy object) {
-        return sites.stream()
-                .filter(other -> !other.equals(site))
-                .filter(other -> wasLostBefore(other, object) || CopyOrigin.wasCopy(object))
-                .flatMap(other -> object(other, group).stream())
-                .flatMap(fact -> copy(fact).stream())
-                .filter(original -> !original.isManagedCopy())
-                .filter(original -> !CopyOrigin.wasCopy(object) || !CopyOrigin.wasCopy(original))
-                .findFirst()
-                .map(original -> SpecReconciliation.asRecreatedCopy(original, object))
-                .orElse(object);
-    }
-
-    private boolean wasLostBefore(ClusterId site, Copy object) {
-        return view.reachability(site.name())
-                .filter(r -> !r.reachable() && r.since().isBefore(object.meta().createdAt()))
-                .isPresent();
+        return parsedAt(site, group)
+                .flatMap(ParsedGroup::fault)
+                .filter(_ -> definition(group).isPresent())
+                .flatMap(why -> storedObject(site, group).map(copy -> new InvalidEdit(copy, why)));
     }
 
     /** The definition of a group by a user, on any cluster. */
     Optional<Definition> definition(GroupId group) {
+        return resolved(group).definition();
+    }
+
+    boolean isInvalid(GroupId group) {
+        return resolved(group).source() instanceof Source.Invalid;
+    }
+
+    boolean awaitsRestore(GroupId group) {
+        return resolved(group).source() instanceof Source.AwaitsRestore;
+    }
+
+    private ResolvedGroup resolved(GroupId group) {
         if (readAt != view.version()) {
             readAt = view.version();
-            definitions.clear();
+            resolved.clear();
         }
-        Optional<Definition> known = definitions.get(group);
-        if (known == null) {
-            known = readDefinition(group);
-            definitions.put(group, known);
-        }
-        return known;
+        return resolved.computeIfAbsent(group, this::resolve);
     }
 
-    private Optional<Definition> readDefinition(GroupId group) {
-        Optional<Definition> quorumCopy =
-                quorumCopy(group).map(c -> new Definition(Optional.empty(), c.meta(), c.spec()));
-        if (quorumCopy.isPresent()) {
-            return quorumCopy;
-        }
-        for (ClusterId site : sites) {
-            Optional<Copy> written = siteCopy(site, group).filter(copy -> !copy.isManagedCopy());
-            if (written.isPresent()) {
-                return written.map(
-                        c ->
-                                new Definition(
-                                        Optional.of(site), c.meta(), governing(site, group, c)));
-            }
-        }
-        return deployment.leaving(group.namespace())
-                ? Optional.empty()
-                : Stream.concat(
-                                lastValidOnQuorumCluster(group).stream(),
-                                sites.stream().flatMap(site -> lastValid(site, group).stream()))
-                        .findFirst()
-                        .or(() -> unseenOriginal(group));
+    private ResolvedGroup resolve(GroupId group) {
+        return new GroupResolver(
+                        group,
+                        ownership(group)
+                                .map(o -> o.ownership().owner())
+                                .orElseGet(Owner.Unclaimed::new),
+                        deployment.leaving(group.namespace()),
+                        state(FactKey.QUORUM, parsedOnQuorumCluster(group.name())),
+                        state(tenant.primary(), parsedAt(sites.getFirst(), group)),
+                        state(tenant.dr(), parsedAt(sites.getLast(), group)))
+                .resolve();
     }
 
-    /** After Kafka has lost its data, only the copy shows what an unreachable site has defined. */
-    private Optional<Definition> unseenOriginal(GroupId group) {
-        return sites.stream()
-                .filter(site -> object(site, group).isEmpty())
-                .filter(
-                        site ->
-                                view.reachability(site.name())
-                                        .filter(r -> !r.reachable() && !r.complete())
-                                        .isPresent())
-                .flatMap(
-                        site ->
-                                copies(group, sites)
-                                        .map(
-                                                c ->
-                                                        new Definition(
-                                                                Optional.of(site),
-                                                                c.meta(),
-                                                                c.spec())))
-                .findFirst();
-    }
-
-    private Optional<Definition> lastValidOnQuorumCluster(GroupId group) {
-        return quorumFact(ResourceKind.PROTECTION_GROUP, group.name())
-                .flatMap(this::copy)
-                .flatMap(
-                        now ->
-                                lastValid(
-                                        Optional.empty(),
-                                        now,
-                                        copies(group, sites)
-                                                .filter(copy -> copy.isOf(now.meta().uid()))
-                                                .sorted(
-                                                        Comparator.comparing(
-                                                                GroupRegister::isAsCopied))));
-    }
-
-    /** An edited copy stands in for an invalid original, or its edit would overwrite that. */
-    private static boolean isAsCopied(Copy copy) {
-        return SpecReconciliation.note(copy.spec())
-                .equals(copy.meta().annotations().get(ApiGroups.COPIED_SPEC));
-    }
-
-    private Optional<Definition> lastValid(ClusterId written, GroupId group) {
-        List<ClusterId> others = sites.stream().filter(site -> !site.equals(written)).toList();
-        return object(written, group)
-                .flatMap(this::copy)
-                .filter(copy -> !copy.isManagedCopy())
-                .flatMap(now -> lastValid(Optional.of(written), now, copies(group, others)));
-    }
-
-    private Stream<Copy> copies(GroupId group, List<ClusterId> at) {
-        return at.stream()
-                .flatMap(site -> siteCopy(site, group).stream())
-                .filter(Copy::isManagedCopy);
-    }
-
-    /**
-     * The last valid definition of an object that is invalid now, from its copy. One invalid member
-     * must not end the protection of the others.
-     */
-    private static Optional<Definition> lastValid(
-            Optional<ClusterId> written, Copy now, Stream<Copy> copies) {
-        return copies.findFirst()
-                .map(
-                        copy ->
-                                new ProtectionGroupSpec(
-                                        copy.spec().virtualMachines(),
-                                        now.spec().desiredState(),
-                                        copy.spec().replicationPolicy(),
-                                        now.spec().paused(),
-                                        copy.spec().priority(),
-                                        copy.spec().driftPolicy(),
-                                        now.spec().vmPower(),
-                                        now.spec().testSchedule(),
-                                        now.spec().shutdown(),
-                                        copy.spec().selector(),
-                                        copy.spec().include(),
-                                        copy.spec().keepAddresses(),
-                                        copy.spec().dns(),
-                                        now.spec().rpoSeconds()))
-                .map(spec -> new Definition(written, now.meta(), spec));
-    }
-
-    /** The definition that applies, including changes that users made in the copy. */
-    private ProtectionGroupSpec governing(ClusterId written, GroupId group, Copy original) {
-        return sites.stream()
-                .filter(site -> !site.equals(written))
-                .flatMap(site -> siteCopy(site, group).stream())
-                .filter(Copy::isManagedCopy)
-                .findFirst()
-                .map(copy -> new SpecReconciliation(original, copy).effectiveSpec())
-                .orElse(original.spec());
-    }
-
-    /**
-     * The group has a definition that cannot be read. This must not be taken for a deleted group.
-     */
-    boolean isInvalid(GroupId group) {
-        return !deployment.leaving(group.namespace())
-                && (sites.stream()
-                                .flatMap(site -> object(site, group).stream())
-                                .anyMatch(fact -> isInvalid(group, fact))
-                        || (quorumFault(group.name()).isPresent() && !isWrittenAtSite(group)));
-    }
-
-    /** Whether the definition was on a quorum cluster that this one has replaced. */
-    boolean awaitsRestore(GroupId group) {
-        return !deployment.leaving(group.namespace())
-                && copies(group, sites).anyMatch(origins::outlivedQuorum);
+    private ClusterState state(String cluster, Optional<ParsedGroup> stored) {
+        return new ClusterState(cluster, view.reachability(cluster), stored);
     }
 
     /** While the original's site is unreachable, users can add labels to the copy. */
@@ -416,39 +268,24 @@ final class GroupRegister {
         return CopiedLabels.of(objects.toList());
     }
 
+    /** The {@link CopyOrigin} that copies of a definition record. */
     String origin(Definition definition) {
-        return origins.of(definition.at());
-    }
-
-    private boolean isWrittenAtSite(GroupId group) {
-        return definition(group).flatMap(Definition::at).isPresent();
-    }
-
-    private boolean isInvalid(GroupId group, CustomResourceFact fact) {
-        return !fault(group, fact).isEmpty();
-    }
-
-    private String fault(GroupId group, CustomResourceFact fact) {
-        return copy(fact)
-                .map(copy -> InvalidGroups.fault(copy.spec(), group.namespace(), tenant))
-                .orElseGet(() -> InvalidGroups.fault(fact, group.namespace(), tenant));
+        String cluster = definition.at().map(ClusterId::name).orElse(FactKey.QUORUM);
+        String siteId = view.reachability(cluster).map(ReachabilityFact::siteId).orElse("");
+        return definition.at().isPresent() ? siteId : CopyOrigin.ofQuorum(siteId);
     }
 
     /** The validation error in a group's definition; empty if it is valid. */
     Optional<String> fault(GroupId group) {
         return sites.stream()
-                .flatMap(site -> object(site, group).stream())
-                .map(fact -> fault(group, fact))
-                .filter(fault -> !fault.isEmpty())
+                .flatMap(site -> parsedAt(site, group).flatMap(ParsedGroup::fault).stream())
                 .findFirst()
                 .or(() -> quorumFault(group.name()));
     }
 
     /** The validation error in an object in {@code dr-<d>}; empty if it is valid. */
     Optional<String> quorumFault(String name) {
-        return quorumFact(ResourceKind.PROTECTION_GROUP, name)
-                .map(fact -> InvalidGroups.fault(fact, null, tenant))
-                .filter(fault -> !fault.isEmpty());
+        return parsedOnQuorumCluster(name).flatMap(ParsedGroup::fault);
     }
 
     /**
@@ -496,21 +333,14 @@ final class GroupRegister {
         return ResourceJson.read("status", failover.status(), FailoverStatus.class);
     }
 
-    private Optional<Copy> copy(CustomResourceFact fact) {
-        return parsed.of(fact, GroupRegister::readCopy);
+    private Optional<ParsedGroup> parsedAt(ClusterId site, GroupId group) {
+        return object(site, group)
+                .map(fact -> parsed.of(fact, f -> parser.parse(f, group.namespace())));
     }
 
-    private static Optional<Copy> readCopy(CustomResourceFact fact) {
-        try {
-            return Optional.of(
-                    new Copy(
-                            fact.meta(),
-                            ResourceJson.read("spec", fact.spec(), ProtectionGroupSpec.class),
-                            ResourceJson.read(
-                                    "status", fact.status(), ProtectionGroupStatus.class)));
-        } catch (MalformedResource unreadable) {
-            return Optional.empty();
-        }
+    private Optional<ParsedGroup> parsedOnQuorumCluster(String name) {
+        return quorumFact(ResourceKind.PROTECTION_GROUP, name)
+                .map(fact -> parsed.of(fact, f -> parser.parse(f, null)));
     }
 
     private Optional<CustomResourceFact> object(ClusterId site, GroupId group) {
@@ -530,19 +360,13 @@ final class GroupRegister {
         return view.get(CustomResourceFact.class, FactKey.QUORUM, kind, tenant.namespace(), name);
     }
 
-    /** The group of an object in {@code dr-<d>}. Its namespace is that of its VMs. */
-    private Optional<GroupId> quorumGroup(String name, ClusterFact fact) {
-        if (!(fact instanceof CustomResourceFact resource)) {
-            return Optional.empty();
-        }
-        return copy(resource)
-                .map(
-                        c ->
-                                c.spec().virtualMachines().stream()
-                                        .map(ProtectionGroupSpec.Member::namespace)
-                                        .distinct()
-                                        .toList())
-                .filter(namespaces -> namespaces.size() == 1 && namespaces.getFirst() != null)
-                .map(namespaces -> new GroupId(String.valueOf(namespaces.getFirst()), name));
+    private boolean isOnQuorumCluster(GroupId group) {
+        return quorumGroup(group.name()).filter(group::equals).isPresent();
+    }
+
+    private Optional<GroupId> quorumGroup(String name) {
+        return parsedOnQuorumCluster(name)
+                .flatMap(ParsedGroup::memberNamespace)
+                .map(namespace -> new GroupId(namespace, name));
     }
 }

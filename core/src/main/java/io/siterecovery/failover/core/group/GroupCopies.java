@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.group;
 
 import io.siterecovery.failover.core.group.membership.CopiedLabels;
 import io.siterecovery.failover.core.group.membership.CopyOrigin;
-import io.siterecovery.failover.core.group.membership.QuorumEdits;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupEffect.DeleteCopy;
@@ -27,16 +26,15 @@ import java.util.Optional;
 final class GroupCopies {
 
     private final GroupObservation observed;
-    private final QuorumEdits quorumEdits;
+
     private final List<GroupEffect> actions = new ArrayList<>();
 
     GroupCopies(GroupObservation observed) {
         this.observed = observed;
-        this.quorumEdits = new QuorumEdits(observed);
     }
 
     List<GroupEffect> actions(GroupReport report) {
-        // Nothing is copied from an inherited copy until it is stored as the original.
+        // Nothing is copied from a promoted copy until it is stored as the original.
         Optional<RecordOrigin> promotion = CopyOrigin.promotion(observed);
         if (promotion.isPresent()) {
             return List.of(promotion.get());
@@ -48,8 +46,7 @@ final class GroupCopies {
     private void reconcile(Definition definition, GroupReport report) {
         // Runs even if the group has no valid member: an edit of the copy may fix exactly that, and
         // must reach the original.
-        SpecReconciliation.of(observed).ifPresent(accord -> reconcileSpec(definition, accord));
-        quorumEdits.writeBack().ifPresent(actions::add);
+        reconcileSpec(definition);
         if (observed.ownership().filter(GroupCopies::claimed).isEmpty()
                 && !report.hasValidMembers()) {
             return;
@@ -73,16 +70,24 @@ final class GroupCopies {
         }
     }
 
-    private void reconcileSpec(Definition definition, SpecReconciliation accord) {
-        observed.sites().stream()
-                .filter(Site::known)
-                .flatMap(
-                        site ->
-                                (isWrittenAt(site, definition)
-                                                ? accord.writeBack(definition.at(), "")
-                                                : accord.marked(site.cluster()))
-                                        .stream())
-                .forEach(actions::add);
+    private void reconcileSpec(Definition definition) {
+        List<SpecReconciliation> pairs = SpecReconciliation.of(observed);
+        if (definition.at().isEmpty()) {
+            // The original takes one edit at a time.
+            pairs.stream()
+                    .filter(SpecReconciliation::isCopyEdited)
+                    .filter(pair -> observed.site(pair.copyAt()).orElseThrow().known())
+                    .flatMap(pair -> pair.writeBack().stream())
+                    .findFirst()
+                    .ifPresent(actions::add);
+            return;
+        }
+        for (SpecReconciliation pair : pairs) {
+            observed.sites().stream()
+                    .filter(Site::known)
+                    .map(site -> isWrittenAt(site, definition) ? pair.writeBack() : pair.demotion())
+                    .forEach(write -> write.ifPresent(actions::add));
+        }
     }
 
     /**
@@ -100,17 +105,17 @@ final class GroupCopies {
                 governed
                         ? definition.spec()
                         : definition.spec().withDesiredState(copy.spec().desiredState());
-        if (quorumEdits.isEdited(site)) {
+        Optional<SpecReconciliation> pair = SpecReconciliation.at(observed, site);
+        if (definition.at().isEmpty()
+                && pair.filter(SpecReconciliation::isCopyEdited).isPresent()) {
             ProtectionGroupSpec kept = copy.spec().withDesiredState(next.desiredState());
             if (!kept.equals(copy.spec())) {
                 actions.add(new Settle(Optional.of(site.cluster()), copy, kept, Map.of()));
             }
             return;
         }
-        boolean unnoted =
-                SpecReconciliation.of(observed).filter(SpecReconciliation::isUnrecorded).isPresent()
-                        || quorumEdits.isUnrecorded(site);
-        if (copy.isManagedCopy() && (unnoted || !copy.spec().equals(next))) {
+        boolean unrecorded = pair.filter(SpecReconciliation::isUnrecorded).isPresent();
+        if (copy.isManagedCopy() && (unrecorded || !copy.spec().equals(next))) {
             actions.add(new UpdateCopy(site.cluster(), copy.meta().resourceVersion(), next));
         } else if (copy.isManagedCopy()) {
             CopyOrigin.correction(observed, site, copy)

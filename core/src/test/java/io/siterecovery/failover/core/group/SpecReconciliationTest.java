@@ -52,6 +52,7 @@ class SpecReconciliationTest {
                             ApiGroups.COPIED_SPEC,
                             SpecReconciliation.note(BEFORE)));
     private boolean sourceAnswers = true;
+    private Copy.Role role = Copy.Role.COPY;
     private List<Member> members = List.of();
     private Ownership ownership = Ownership.unclaimed().takenBy("us").ownedBy(TARGET);
 
@@ -154,18 +155,17 @@ class SpecReconciliationTest {
     void a_user_created_replacement_is_treated_as_the_copy() {
         sourceAnswers = false;
         Copy object = object(EDITED, Map.of());
+        role = Copy.Role.DEMOTED;
         copy = EDITED;
         onCopy.clear();
-        onCopy.putAll(
-                SpecReconciliation.asRecreatedCopy(accord().original(), object)
-                        .meta()
-                        .annotations());
+        onCopy.putAll(SpecReconciliation.demote(accord().original(), object).meta().annotations());
         assertThat(accord().effectiveSpec().virtualMachines()).isEqualTo(EDITED.virtualMachines());
         Settle marks = (Settle) decide().getFirst();
         assertThat(marks.cluster()).contains(TARGET);
         assertThat(marks.spec()).isEqualTo(EDITED);
         onCopy.clear();
         onCopy.putAll(marks.notes());
+        role = Copy.Role.COPY;
         assertThat(decide()).isEmpty();
         sourceAnswers = true;
         assertThat(decide())
@@ -175,7 +175,11 @@ class SpecReconciliationTest {
     }
 
     private SpecReconciliation accord() {
-        return new SpecReconciliation(object(original, onOriginal), object(copy, onCopy));
+        return new SpecReconciliation(
+                Optional.of(SOURCE),
+                object(original, onOriginal),
+                TARGET,
+                new Copy(meta(onCopy), copy, GroupScene.NO_STATUS, role));
     }
 
     private Condition told() {

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.membership;
 
-import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.model.GroupEffect.RecordOrigin;
 import io.siterecovery.failover.core.group.model.GroupEffect.SealCopy;
@@ -10,8 +9,6 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,9 +22,6 @@ public final class CopyOrigin {
 
     private static final String QUORUM = "quorum/";
 
-    /** Marks an observed copy that is to become the original. It is never written. */
-    private static final String INHERITED = "inherited";
-
     /** The origin of a group that is defined in {@code dr-<d>}. */
     public static String ofQuorum(String siteId) {
         return QUORUM + siteId;
@@ -39,7 +33,7 @@ public final class CopyOrigin {
      *
      * @param otherSiteId the cluster at the other site, which has no object of the group
      */
-    public static boolean outlivedSite(Copy copy, String otherSiteId) {
+    static boolean outlivedSite(Copy copy, String otherSiteId) {
         String origin = recorded(copy);
         return !otherSiteId.isEmpty() && !origin.startsWith(QUORUM) && !origin.equals(otherSiteId);
     }
@@ -48,7 +42,7 @@ public final class CopyOrigin {
      * Whether the original was on another quorum cluster than this one. Such a copy stays a copy,
      * so that it follows the original again once that is restored.
      */
-    public static boolean outlivedQuorum(Copy copy, String quorumSiteId) {
+    static boolean outlivedQuorum(Copy copy, String quorumSiteId) {
         String origin = recorded(copy);
         return !quorumSiteId.isEmpty()
                 && origin.startsWith(QUORUM)
@@ -62,7 +56,7 @@ public final class CopyOrigin {
      *
      * @param active whether the copy is at the active site
      */
-    public static boolean isKept(GroupId group, Copy copy, boolean active) {
+    static boolean isKept(GroupId group, Copy copy, boolean active) {
         return !isDeletable(group, copy) || (active && !isOfQuorum(copy));
     }
 
@@ -79,29 +73,11 @@ public final class CopyOrigin {
      * Whether an original was promoted from a copy. It reverts to a copy if the group is recreated
      * at the other site, as GitOps tools do after pruning it.
      */
-    public static boolean wasCopy(Copy original) {
+    static boolean wasCopy(Copy original) {
         return original.meta().annotations().containsKey(ApiGroups.COPIED_SPEC);
     }
 
-    /** The copy as the original that it is about to become. */
-    public static Copy asOriginal(Copy copy) {
-        ObjectMeta meta = copy.meta();
-        Map<String, String> annotations = new HashMap<>(meta.annotations());
-        annotations.remove(ApiGroups.COPY_OF);
-        annotations.put(INHERITED, "");
-        return new Copy(
-                new ObjectMeta(
-                        meta.uid(),
-                        meta.resourceVersion(),
-                        meta.generation(),
-                        meta.createdAt(),
-                        meta.deletedAt(),
-                        annotations),
-                copy.spec(),
-                copy.status());
-    }
-
-    /** The write that turns an inherited copy into the original. */
+    /** The write that turns a promoted copy into the original. */
     public static Optional<RecordOrigin> promotion(GroupObservation observed) {
         return observed.sites().stream()
                 .filter(Site::known)
@@ -109,7 +85,7 @@ public final class CopyOrigin {
                         site ->
                                 site
                                         .copy()
-                                        .filter(c -> c.meta().annotations().containsKey(INHERITED))
+                                        .filter(c -> c.role() == Copy.Role.PROMOTED)
                                         .map(copy -> write(site, copy, Optional.empty()))
                                         .stream())
                 .findFirst();

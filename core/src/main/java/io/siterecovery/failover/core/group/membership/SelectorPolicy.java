@@ -256,13 +256,9 @@ public record SelectorPolicy(
         if (!observed.sites().stream().allMatch(Site::known)) {
             return Optional.of("it joins when both sites are reachable");
         }
-        QuorumEdits edits = new QuorumEdits(observed);
         boolean isEdited =
-                SpecReconciliation.of(observed)
-                                .filter(both -> both.isCopyEdited() || both.isUnrecorded())
-                                .isPresent()
-                        || observed.sites().stream()
-                                .anyMatch(site -> edits.isEdited(site) || edits.isUnrecorded(site));
+                SpecReconciliation.of(observed).stream()
+                        .anyMatch(pair -> pair.isCopyEdited() || pair.isUnrecorded());
         return isEdited || observed.frozenBy().isPresent()
                 ? Optional.of(
                         "it joins when the group is neither frozen nor edited at the other site")

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupEffect.Settle;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -15,10 +16,12 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpec.Member;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.Difference;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,30 +30,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles the spec of a ProtectionGroup with its copy at the other site. Users edit whichever
- * object they can reach, which is the copy when the original's site is down.
+ * Reconciles the spec of a ProtectionGroup with one of its copies. Users edit whichever object they
+ * can reach, which is the copy when the original's site is down.
  *
  * <p>An annotation on the copy holds the digest of the last synced spec, and shows which object has
  * changed since. An edit of the copy takes effect immediately, and is written to the original once
  * its site is reachable. If both changed, neither is overwritten. {@code desiredState} is per site
  * and is not compared.
+ *
+ * <p>An original in {@code dr-<d>} has two copies, and always applies. An edit of one copy is
+ * written to the original, and reaches the other copy from there.
+ *
+ * @param originalAt empty for {@code dr-<d>}
  */
-public record SpecReconciliation(Copy original, Copy copy) {
+public record SpecReconciliation(
+        Optional<ClusterId> originalAt, Copy original, ClusterId copyAt, Copy copy) {
 
     private static final String CONTESTED = "Contested";
 
-    /** In-memory annotation that marks a copy whose other annotations have not been stored yet. */
-    private static final String UNWRITTEN = "unwritten";
-
     /** Which of the two objects was changed since they last agreed. */
-    enum Change {
+    private enum Change {
         NONE,
         ORIGINAL,
         COPY,
         BOTH
     }
 
-    /** The spec that applies to the group. */
+    /** The spec of the original with the edits of the copy. */
     public ProtectionGroupSpec effectiveSpec() {
         return switch (change()) {
             case NONE, ORIGINAL -> original.spec();
@@ -65,21 +71,48 @@ public record SpecReconciliation(Copy original, Copy copy) {
         return DefinitionCopy.digest(ResourceKind.PROTECTION_GROUP, object);
     }
 
-    public static Optional<SpecReconciliation> of(GroupObservation observed) {
-        Optional<ClusterId> at = observed.definition().flatMap(GroupObservation.Definition::at);
-        return at.flatMap(observed::site)
-                .flatMap(Site::copy)
-                .flatMap(
-                        original ->
-                                observed.sites().stream()
-                                        .filter(site -> !site.cluster().equals(at.get()))
-                                        .flatMap(site -> site.copy().stream())
-                                        .filter(Copy::isManagedCopy)
-                                        .findFirst()
-                                        .map(copy -> new SpecReconciliation(original, copy)));
+    /** Pairs the original with each of its copies, that at the active site first. */
+    public static List<SpecReconciliation> of(GroupObservation observed) {
+        Optional<ClusterId> active = observed.activeSite();
+        return observed.sites().stream()
+                .sorted(Comparator.comparing(site -> !active.equals(Optional.of(site.cluster()))))
+                .flatMap(site -> at(observed, site).stream())
+                .toList();
     }
 
-    Change change() {
+    /** Pairs the original with the copy at a site; empty unless both exist. */
+    public static Optional<SpecReconciliation> at(GroupObservation observed, Site site) {
+        Definition definition = observed.definition().orElse(null);
+        Copy copy = site.copy().filter(Copy::isManagedCopy).orElse(null);
+        if (definition == null || copy == null) {
+            return Optional.empty();
+        }
+        Optional<ClusterId> at = definition.at();
+        if (at.isPresent()) {
+            return at.filter(cluster -> !cluster.equals(site.cluster()))
+                    .flatMap(observed::site)
+                    .flatMap(Site::copy)
+                    .map(original -> new SpecReconciliation(at, original, site.cluster(), copy));
+        }
+        Copy original = new Copy(definition.meta(), definition.spec(), copy.status());
+        GroupId group = observed.group();
+        return Optional.of(
+                new SpecReconciliation(
+                        at, qualified(original, group), site.cluster(), qualified(copy, group)));
+    }
+
+    /** At a site a member may leave out its namespace. In {@code dr-<d>} it may not. */
+    private static Copy qualified(Copy object, GroupId group) {
+        List<Member> members = object.spec().virtualMachines();
+        if (members.stream().allMatch(member -> member.namespace() != null)) {
+            return object;
+        }
+        List<Member> qualified = members.stream().map(m -> m.in(group.namespace())).toList();
+        return new Copy(
+                object.meta(), object.spec().withVirtualMachines(qualified), object.status());
+    }
+
+    private Change change() {
         if (isSame(original.spec(), copy.spec())) {
             return Change.NONE;
         }
@@ -89,22 +122,22 @@ public record SpecReconciliation(Copy original, Copy copy) {
         if (isToBeReplaced(original)) {
             return Change.COPY;
         }
-        String said = note(copy.spec());
-        String copied = note(copy, ApiGroups.COPIED_SPEC);
-        if (copied == null || copied.equals(said)) {
-            return isReverted(said) ? Change.BOTH : Change.ORIGINAL;
+        String copyDigest = note(copy.spec());
+        String copied = annotation(copy, ApiGroups.COPIED_SPEC);
+        if (copied == null || copied.equals(copyDigest)) {
+            return isReverted(copyDigest) ? Change.BOTH : Change.ORIGINAL;
         }
         return copied.equals(note(original.spec())) ? Change.COPY : Change.BOTH;
     }
 
     /** Whether the copy has an edit that the original lacks, and that no user has discarded. */
-    boolean isCopyEdited() {
+    public boolean isCopyEdited() {
         if (isSame(original.spec(), copy.spec()) || isToBeReplaced(copy)) {
             return false;
         }
-        String said = note(copy.spec());
-        String copied = note(copy, ApiGroups.COPIED_SPEC);
-        return (copied != null && !copied.equals(said)) || isReverted(said);
+        String copyDigest = note(copy.spec());
+        String copied = annotation(copy, ApiGroups.COPIED_SPEC);
+        return (copied != null && !copied.equals(copyDigest)) || isReverted(copyDigest);
     }
 
     /**
@@ -112,51 +145,61 @@ public record SpecReconciliation(Copy original, Copy copy) {
      * This runs in each decision, so it computes a digest only after such a change.
      */
     public boolean isUnrecorded() {
-        String copied = note(copy, ApiGroups.COPIED_SPEC);
-        String carried = note(original, ApiGroups.CARRIED_SPEC);
+        String copied = annotation(copy, ApiGroups.COPIED_SPEC);
+        String carried = lastWriteBack();
         return (copied == null
-                        || (carried != null
-                                && carried.startsWith(copied + "/")
-                                && !carried.endsWith("/" + copied))
+                        || (carried.startsWith(copied + "/") && !carried.endsWith("/" + copied))
                         || wasContested())
                 && change() == Change.NONE
-                && (isToBeReplaced(copy) || !note(copy.spec()).equals(copied));
+                && (isToBeReplaced(copy) || !isAsCopied(copy));
     }
 
     private boolean wasContested() {
-        List<Condition> told = copy.status().conditions();
-        return told != null && told.stream().anyMatch(c -> c.type().equals(CONTESTED));
+        List<Condition> conditions = copy.status().conditions();
+        return conditions != null && conditions.stream().anyMatch(c -> c.type().equals(CONTESTED));
     }
 
     /**
      * Writes a change of the copy to the original, but only once. If another tool reverts the
      * change, that is reported and not overwritten.
-     *
-     * @param suffix is appended to the annotation that records the write
      */
-    public Optional<Settle> writeBack(Optional<ClusterId> cluster, String suffix) {
-        return change() == Change.COPY
-                ? Optional.of(
-                        new Settle(
-                                cluster,
-                                original,
-                                effectiveSpec(),
-                                Map.of(
-                                        ApiGroups.CARRIED_SPEC,
-                                        note(original.spec()) + "/" + note(copy.spec()) + suffix)))
-                : Optional.empty();
+    public Optional<Settle> writeBack() {
+        if (change() != Change.COPY) {
+            return Optional.empty();
+        }
+        String digests = note(original.spec()) + "/" + note(copy.spec()) + suffix();
+        return Optional.of(
+                new Settle(
+                        originalAt,
+                        original,
+                        effectiveSpec(),
+                        Map.of(ApiGroups.CARRIED_SPEC, digests)));
     }
 
-    /**
-     * Treats an object as the copy of the original, with the changes of its user. The user created
-     * it in place of the copy while the original's site was lost.
-     */
-    public static Copy asRecreatedCopy(Copy original, Copy object) {
-        Map<String, String> notes = new HashMap<>(object.meta().annotations());
-        notes.put(ApiGroups.COPY_OF, original.meta().uid());
-        notes.putIfAbsent(ApiGroups.COPIED_SPEC, note(original.spec()));
-        notes.putIfAbsent(ApiGroups.SEAL, Provenance.adoptedSeal(object.meta().uid()));
-        notes.put(UNWRITTEN, "");
+    /** The digests before and after the last write to the original, if it came from this copy. */
+    private String lastWriteBack() {
+        String stored = original.meta().annotations().getOrDefault(ApiGroups.CARRIED_SPEC, "");
+        return stored.endsWith(suffix())
+                ? stored.substring(0, stored.length() - suffix().length())
+                : "";
+    }
+
+    /** Tells two copies apart, so that a revert is a conflict only for the one that was edited. */
+    private String suffix() {
+        return originalAt.isPresent() ? "" : "@" + copyAt.name();
+    }
+
+    static boolean isAsCopied(Copy copy) {
+        return note(copy.spec()).equals(annotation(copy, ApiGroups.COPIED_SPEC));
+    }
+
+    /** A second original as {@link #demotion} stores it: a copy that its user may have edited. */
+    public static Copy demote(Copy original, Copy object) {
+        Map<String, String> annotations = new HashMap<>(object.meta().annotations());
+        annotations.put(ApiGroups.COPY_OF, original.meta().uid());
+        annotations.putIfAbsent(ApiGroups.COPIED_SPEC, note(original.spec()));
+        annotations.putIfAbsent(ApiGroups.SEAL, Provenance.adoptedSeal(object.meta().uid()));
+
         ObjectMeta meta = object.meta();
         return new Copy(
                 new ObjectMeta(
@@ -165,51 +208,37 @@ public record SpecReconciliation(Copy original, Copy copy) {
                         meta.generation(),
                         meta.createdAt(),
                         meta.deletedAt(),
-                        notes),
+                        annotations),
                 object.spec(),
-                object.status());
+                object.status(),
+                Copy.Role.DEMOTED);
     }
 
     /**
      * Writes the annotations of a copy to such an object. They are needed before the original's
      * site returns, because nothing else shows which object is the copy.
      */
-    public Optional<Settle> marked(ClusterId cluster) {
-        Map<String, String> notes = new HashMap<>(copy.meta().annotations());
-        notes.keySet().retainAll(Set.of(ApiGroups.COPY_OF, ApiGroups.COPIED_SPEC, ApiGroups.SEAL));
-        return copy.meta().annotations().containsKey(UNWRITTEN)
-                ? Optional.of(new Settle(Optional.of(cluster), copy, copy.spec(), notes))
+    public Optional<Settle> demotion() {
+        Map<String, String> annotations = new HashMap<>(copy.meta().annotations());
+        annotations
+                .keySet()
+                .retainAll(Set.of(ApiGroups.COPY_OF, ApiGroups.COPIED_SPEC, ApiGroups.SEAL));
+        return copy.role() == Copy.Role.DEMOTED
+                ? Optional.of(new Settle(Optional.of(copyAt), copy, copy.spec(), annotations))
                 : Optional.empty();
     }
 
     /** The condition to report if both objects were changed. */
     public static Optional<Condition> condition(GroupObservation observed) {
-        return of(observed)
-                .filter(accord -> accord.change() == Change.BOTH)
-                .map(accord -> accord.contested(observed))
-                .or(() -> new QuorumEdits(observed).condition());
+        return of(observed).stream()
+                .filter(pair -> pair.change() == Change.BOTH)
+                .findFirst()
+                .map(pair -> pair.contested(observed.group(), observed.deployment()));
     }
 
-    private Condition contested(GroupObservation observed) {
-        String here =
-                observed.definition().flatMap(GroupObservation.Definition::at).orElseThrow().name();
-        String there =
-                observed.sites().stream()
-                        .map(site -> site.cluster().name())
-                        .filter(site -> !site.equals(here))
-                        .findFirst()
-                        .orElseThrow();
-        return contested(observed.group(), here, there, there, observed.group().namespace());
-    }
-
-    /**
-     * @param here the cluster of the original
-     * @param there the cluster of the copy
-     * @param applies the cluster whose version is in effect
-     * @param namespace of the original
-     */
-    Condition contested(
-            GroupId group, String here, String there, String applies, String namespace) {
+    private Condition contested(GroupId group, String deployment) {
+        String here = originalAt.map(ClusterId::name).orElse("the quorum cluster");
+        String there = copyAt.name();
         List<String> differences =
                 Difference.between(
                                 ResourceJson.write(copy.spec().withDesiredState(null)),
@@ -229,18 +258,18 @@ public record SpecReconciliation(Copy original, Copy copy) {
                                 isReverted(note(copy.spec())) ? "then reverted" : "also",
                                 here,
                                 String.join(", ", differences),
-                                applies,
+                                originalAt.isPresent() ? there : here,
                                 there,
                                 Commands.adoptGroup(group.name(), group.namespace()),
                                 here,
-                                namespace));
+                                originalAt.isPresent() ? group.namespace() : "dr-" + deployment));
     }
 
     /**
      * Whether another tool has reverted the original after a change of the copy was written to it.
      */
-    private boolean isReverted(String said) {
-        return (note(original.spec()) + "/" + said).equals(note(original, ApiGroups.CARRIED_SPEC));
+    private boolean isReverted(String copyDigest) {
+        return (note(original.spec()) + "/" + copyDigest).equals(lastWriteBack());
     }
 
     private static boolean isSame(ProtectionGroupSpec one, ProtectionGroupSpec other) {
@@ -248,10 +277,10 @@ public record SpecReconciliation(Copy original, Copy copy) {
     }
 
     private static boolean isToBeReplaced(Copy object) {
-        return "true".equals(note(object, ApiGroups.ADOPT));
+        return "true".equals(annotation(object, ApiGroups.ADOPT));
     }
 
-    private static @Nullable String note(Copy object, String key) {
+    private static @Nullable String annotation(Copy object, String key) {
         return object.meta().annotations().get(key);
     }
 }

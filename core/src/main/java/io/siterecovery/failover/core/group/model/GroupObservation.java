@@ -244,11 +244,31 @@ public record GroupObservation(
         }
     }
 
-    /** The ProtectionGroup object on a workload cluster. */
-    public record Copy(ObjectMeta meta, ProtectionGroupSpec spec, ProtectionGroupStatus status) {
+    /** One of a group's ProtectionGroup objects. */
+    public record Copy(
+            ObjectMeta meta, ProtectionGroupSpec spec, ProtectionGroupStatus status, Role role) {
+
+        /** Whether the object defines the group or follows another object. */
+        public enum Role {
+            ORIGINAL,
+            COPY,
+            /** Counts as the original, but is still stored as a copy. */
+            PROMOTED,
+            /** Counts as a copy, but the annotations of a copy have not been stored yet. */
+            DEMOTED
+        }
+
+        /** An object in the role with which it is stored. */
+        public Copy(ObjectMeta meta, ProtectionGroupSpec spec, ProtectionGroupStatus status) {
+            this(
+                    meta,
+                    spec,
+                    status,
+                    meta.annotations().containsKey(ApiGroups.COPY_OF) ? Role.COPY : Role.ORIGINAL);
+        }
 
         public boolean isManagedCopy() {
-            return meta.annotations().containsKey(ApiGroups.COPY_OF);
+            return role == Role.COPY || role == Role.DEMOTED;
         }
 
         /** Whether this is our copy of the object with the given uid. */
