@@ -211,6 +211,7 @@ public abstract class GroupScene {
         boolean exists = true;
         boolean diskElsewhere;
         boolean mistyped;
+        Optional<String> takenBy = Optional.empty();
         Optional<String> specFault = Optional.empty();
         boolean copied;
         boolean vmRuns;
@@ -387,7 +388,7 @@ public abstract class GroupScene {
                             : Optional.empty(),
                     launchers,
                     exists ? List.of(disk()) : List.of(),
-                    Optional.empty(),
+                    takenBy,
                     Optional.ofNullable(vmDefinition)
                             .filter(_ -> exists)
                             .map(

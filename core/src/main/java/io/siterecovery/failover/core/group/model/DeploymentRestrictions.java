@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param refusesFailovers why planned failovers are rejected
  * @param refusesProtection why a group without an active site is not protected
  * @param excess VMs that were added to a protected group beyond the limit
- * @param pending VMs that were added to it while they run at its standby site
+ * @param pending running VMs that were added to it, and that it would stop
  */
 public record DeploymentRestrictions(
         Optional<String> refusesFailovers,

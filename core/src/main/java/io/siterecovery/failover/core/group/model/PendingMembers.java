@@ -1,29 +1,36 @@
 package io.siterecovery.failover.core.group.model;
 
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.UnprotectedVm;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * VMs that were added to a group while they run at its standby site. Joining would stop them, so
- * they are left out of the group until they stop or their site becomes active. The other members
- * fail over without them.
+ * Running VMs that were added to a group that would stop them, because they run at its standby site
+ * or because the group is stopped. They are left out of the group until they stop or the group runs
+ * at their site. The other members fail over without them.
  *
- * <p>Safety: a VM that has the group's fencing token at either site has joined, and is never
- * pending. The group starts no VM without giving it that token.
+ * <p>Safety: the group neither unfences nor starts a pending VM, and it starts no VM without giving
+ * it a fencing token. A VM that has that token at either site is pending only while its namesake
+ * cannot run.
  *
  * @param vms the site at which each VM runs
+ * @param atActiveSite those that wait because the group is stopped
  */
-public record PendingMembers(Map<String, ClusterId> vms) {
-    public static final PendingMembers NONE = new PendingMembers(Map.of());
+public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSite) {
+    public static final PendingMembers NONE = new PendingMembers(Map.of(), Set.of());
 
     /**
      * @param sites with all VMs that the group lists
@@ -38,22 +45,100 @@ public record PendingMembers(Map<String, ClusterId> vms) {
         Site active = isFirst ? sites.getFirst() : sites.getLast();
         Site standby = isFirst ? sites.getLast() : sites.getFirst();
         // A VM of a lost site must be a member, so that a failover can recover it.
-        if (!standby.known() && ownership.owner() instanceof Owner.At) {
-            return NONE;
-        }
+        boolean isMoving = ownership.owner() instanceof Owner.Moving;
+        boolean sparesStandby = standby.known() || isMoving;
+        boolean sparesActive = (active.known() || !isMoving) && isStopped(active, ownership);
+
         Map<String, ClusterId> vms = new TreeMap<>();
-        for (Member there : standby.members()) {
-            Member here = active.member(there.name()).orElseThrow();
-            if (runs(there, here)
-                    && there.takenBy().isEmpty()
-                    && standby.fencedBy(there.name()).isEmpty()
-                    && there.claim().filter(token::sameGroup).isEmpty()
-                    && here.claim().filter(token::sameGroup).isEmpty()
-                    && !ownership.notRecovered().contains(there.name())) {
-                vms.put(there.name(), standby.cluster());
+        Set<String> atActiveSite = new TreeSet<>();
+        for (Member member : standby.members()) {
+            String vm = member.name();
+            if (ownership.notRecovered().contains(vm)) {
+                continue;
+            }
+            if (sparesStandby && new Candidate(vm, standby, active, token).waitsAtStandby()) {
+                vms.put(vm, standby.cluster());
+            } else if (sparesActive && new Candidate(vm, active, standby, token).waitsAtActive()) {
+                vms.put(vm, active.cluster());
+                atActiveSite.add(vm);
             }
         }
-        return new PendingMembers(vms);
+        return new PendingMembers(vms, atActiveSite);
+    }
+
+    /** A failover overwrites {@code desiredState}, and keeps the user's value in the ownership. */
+    private static boolean isStopped(Site active, Ownership ownership) {
+        return ownership.pendingState().isPresent()
+                ? ownership.hasPendingState(Ownership.DesiredPower.STOPPED)
+                : active.object()
+                        .filter(o -> "stopped".equals(o.spec().desiredState()))
+                        .isPresent();
+    }
+
+    /** A listed VM at a site where the group would stop it. */
+    private record Candidate(String name, Site site, Site other, FencingToken token) {
+
+        boolean waitsAtStandby() {
+            if (isFencedAt(site)) {
+                return false;
+            }
+            if (hasToken()) {
+                // The group starts a former member as soon as it joins, so its guest must be gone.
+                return (isOn(vm()) || !vm().leavesDisksAlone()) && isNamesakeHeld() && isNew();
+            }
+            return runs(vm(), namesake()) && (vm().takenBy().isEmpty() || isNew());
+        }
+
+        boolean waitsAtActive() {
+            if (isFencedAt(site) || !runs(vm(), namesake()) || !isNew()) {
+                return false;
+            }
+            // The status also lacks a VM that joined just before the group was asked to stop.
+            boolean wasStopped =
+                    status().filter(s -> "stopped".equals(s.currentState())).isPresent();
+            return !hasToken() || (wasStopped && isNamesakeHeld());
+        }
+
+        /**
+         * Whether the VM was added to a group that already had an active site. Tokens cannot show
+         * that, because they outlast a membership. The status lists only members, so a VM stays new
+         * while it is pending.
+         */
+        private boolean isNew() {
+            return status().filter(s -> Objects.requireNonNullElse(s.ownershipEpoch(), 0L) > 0)
+                    .filter(
+                            s ->
+                                    s.virtualMachines() == null
+                                            || s.virtualMachines().stream()
+                                                    .noneMatch(m -> m.name().equals(name)))
+                    .isPresent();
+        }
+
+        private boolean hasToken() {
+            return vm().claim().filter(token::sameGroup).isPresent()
+                    || namesake().claim().filter(token::sameGroup).isPresent();
+        }
+
+        private boolean isNamesakeHeld() {
+            return namesake().power() == Power.DOWN
+                    && (namesake().vm().isEmpty() || (namesake().halted() && isFencedAt(other)));
+        }
+
+        private boolean isFencedAt(Site at) {
+            return at.fencedBy(name).isPresent();
+        }
+
+        private Optional<ProtectionGroupStatus> status() {
+            return site.object().map(Copy::status);
+        }
+
+        private Member vm() {
+            return site.member(name).orElseThrow();
+        }
+
+        private Member namesake() {
+            return other.member(name).orElseThrow();
+        }
     }
 
     /**
@@ -77,15 +162,18 @@ public record PendingMembers(Map<String, ClusterId> vms) {
     }
 
     public List<UnprotectedVm> unprotected() {
-        return vms.entrySet().stream()
-                .map(
-                        vm ->
-                                new UnprotectedVm(
-                                        vm.getKey(),
-                                        UnprotectedVm.NO_GROUP,
-                                        ("VM %s runs on the standby site %s, so it has not joined the group and is not protected."
-                                                        + " It joins when the group fails over to %2$s, or when you stop it there")
-                                                .formatted(vm.getKey(), vm.getValue())))
+        return vms.keySet().stream()
+                .map(vm -> new UnprotectedVm(vm, UnprotectedVm.NO_GROUP, reason(vm)))
                 .toList();
+    }
+
+    private String reason(String vm) {
+        return atActiveSite.contains(vm)
+                ? ("VM %s is running and the group's desiredState is stopped, so it has not joined the group and is not protected."
+                                + " It joins when you start the group, or when you stop the VM")
+                        .formatted(vm)
+                : ("VM %s runs on the standby site %s, so it has not joined the group and is not protected."
+                                + " It joins when the group fails over to %2$s, or when you stop it there")
+                        .formatted(vm, vms.get(vm));
     }
 }

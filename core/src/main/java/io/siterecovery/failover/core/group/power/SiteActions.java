@@ -82,15 +82,13 @@ final class SiteActions {
     }
 
     /**
-     * A new member that last ran at the unreachable site keeps its fence here and gets no token.
-     * With a token, it would be stopped when that site returns.
+     * An added VM that last ran at the unreachable site keeps its fence here and gets no new token.
+     * Otherwise, it would be stopped when that site returns.
      */
     private Site withoutUnverified(Site site, Ownership ownership) {
         Set<String> unverified =
                 ownership.lock().isEmpty() ? misplaced.unverifiedAt(site.cluster()) : Set.of();
-        return unverified.isEmpty()
-                ? site
-                : site.with(m -> m.claim().isPresent() || !unverified.contains(m.name()));
+        return unverified.isEmpty() ? site : site.with(m -> !unverified.contains(m.name()));
     }
 
     /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
