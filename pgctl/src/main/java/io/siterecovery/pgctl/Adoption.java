@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.FencingAnnotation;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +13,7 @@ import java.util.Optional;
  * @param notRecovered members that are missing or still fenced there. They stay stopped at both
  *     sites until a failover has verified their data
  */
-record Adoption(GroupAtSite at, FencingToken token, List<String> notRecovered) {
+record Adoption(GroupAtSite at, FencingAnnotation token, List<String> notRecovered) {
     /**
      * Empty unless exactly one site qualifies. A token alone is not enough, because any user of the
      * namespace can write one, and a site also gets one when a failover fences it.
@@ -23,7 +24,7 @@ record Adoption(GroupAtSite at, FencingToken token, List<String> notRecovered) {
         long newest =
                 sites.stream()
                         .flatMap(at -> at.newestToken().stream())
-                        .mapToLong(FencingToken::epoch)
+                        .mapToLong(FencingAnnotation::epoch)
                         .max()
                         .orElse(0);
         long forcedSites =

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
@@ -95,8 +96,8 @@ final class DeploymentChoice {
                                                     ResourceKind.VIRTUAL_MACHINE,
                                                     group.namespace(),
                                                     vm)))
-                    .flatMap(vm -> FencingToken.of(vm.path("metadata"), group))
-                    .map(FencingToken::deployment);
+                    .flatMap(vm -> GroupTokens.of(vm.path("metadata"), group))
+                    .map(FencingAnnotation::deployment);
         } catch (Failure e) {
             // The user may be allowed to fail groups over but not to read VMs.
             return Optional.empty();

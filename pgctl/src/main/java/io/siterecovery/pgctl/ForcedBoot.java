@@ -64,7 +64,7 @@ final class ForcedBoot {
      * Freezes the group first, so that the control plane does not stop these VMs when it returns.
      */
     void writeTokens() {
-        String token = plan.at().newestToken().orElseThrow().forcing(group).toString();
+        String token = GroupTokens.forcing(plan.at().newestToken().orElseThrow(), group).toString();
         List<String> starting = plan.vms(ForceStartPlan.Action.START);
         for (String vm : plan.takenOver()) {
             ObjectEdits.edit(

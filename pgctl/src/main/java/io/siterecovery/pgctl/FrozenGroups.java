@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.HashMap;
 import java.util.List;
@@ -39,9 +40,12 @@ final class FrozenGroups {
                                                                                                 + vm)))
                                                         .flatMap(
                                                                 vm ->
-                                                                        FencingToken.of(vm, group)
+                                                                        GroupTokens.of(vm, group)
                                                                                 .stream())
-                                                        .anyMatch(token -> token.isForcedOn(group)))
+                                                        .anyMatch(
+                                                                token ->
+                                                                        GroupTokens.isForced(
+                                                                                token, group)))
                         .toList();
         Map<String, Group> corrected = new HashMap<>();
         try {
@@ -60,7 +64,7 @@ final class FrozenGroups {
 
     static Group corrected(GroupAtSite at) {
         Group group = at.group();
-        long epoch = at.newestToken().map(FencingToken::epoch).orElse(0L);
+        long epoch = at.newestToken().map(FencingAnnotation::epoch).orElse(0L);
         if (epoch <= group.epoch()
                 || group.names().stream().noneMatch(vm -> at.mayRun(vm) || at.isForced(vm))) {
             return group;

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.RunStrategy;
@@ -67,18 +68,18 @@ record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence) {
     }
 
     /** Empty if the VM does not exist or belongs to another group. */
-    Optional<FencingToken> token(String vm) {
-        return FencingToken.of(vm(vm).path("metadata"), group);
+    Optional<FencingAnnotation> token(String vm) {
+        return GroupTokens.of(vm(vm).path("metadata"), group);
     }
 
-    Optional<FencingToken> newestToken() {
+    Optional<FencingAnnotation> newestToken() {
         return group.names().stream()
                 .flatMap(vm -> token(vm).stream())
-                .max(Comparator.comparingLong(FencingToken::epoch));
+                .max(Comparator.comparingLong(FencingAnnotation::epoch));
     }
 
     boolean isForced(String vm) {
-        return token(vm).filter(token -> token.isForcedOn(group)).isPresent();
+        return token(vm).filter(token -> GroupTokens.isForced(token, group)).isPresent();
     }
 
     boolean isFenced(String vm) {

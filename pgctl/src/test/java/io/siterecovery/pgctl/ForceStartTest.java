@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.Estate.Draft;
 import io.siterecovery.pgctl.ForceStartPlan.Action;
@@ -148,13 +149,17 @@ class ForceStartTest {
     @Test
     void a_token_is_raised_once_and_only_for_its_own_group() {
         Group shop = new Group("cluster2", group("shop", "cluster1").json());
-        FencingToken forced =
-                FencingToken.parse("prod/staging.shop/7/3", shop).orElseThrow().forcing(shop);
+        FencingAnnotation forced =
+                GroupTokens.forcing(
+                        GroupTokens.parse("prod/staging.shop/7/3", shop).orElseThrow(), shop);
 
         assertThat(forced).hasToString("prod/staging.shop/107/0");
-        assertThat(forced.forcing(shop)).isEqualTo(forced);
-        assertThat(FencingToken.parse("prod/staging.other/7/3", shop)).isEmpty();
-        assertThat(FencingToken.parse("../x/staging.shop/7/3", shop)).isEmpty();
+        assertThat(GroupTokens.forcing(forced, shop)).isEqualTo(forced);
+        assertThat(GroupTokens.parse("prod/staging.other/7/3", shop)).isEmpty();
+        assertThat(GroupTokens.parse("../x/staging.shop/7/3", shop)).isEmpty();
+        assertThat(GroupTokens.parse("../staging.shop/7/3", shop)).isEmpty();
+        assertThat(GroupTokens.parse("prod/staging.shop/-7/3", shop)).isEmpty();
+        assertThat(GroupTokens.parse("prod/staging.shop/9223372036854775807/3", shop)).isEmpty();
     }
 
     @ParameterizedTest

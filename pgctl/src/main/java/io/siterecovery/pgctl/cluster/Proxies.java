@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.cluster;
 
+import io.siterecovery.model.definition.AddressRange;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
@@ -51,7 +52,10 @@ final class Proxies {
             if (name.equals("*")
                     || host.equals(name)
                     || (!name.isEmpty() && host.endsWith(name.startsWith(".") ? name : "." + name))
-                    || AddressRange.contains(name, host)) {
+                    || (name.contains("/")
+                            && AddressRange.parse(name)
+                                    .filter(range -> range.contains(host))
+                                    .isPresent())) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.ownership;
 
+import io.siterecovery.model.FencingAnnotation;
 import java.util.Optional;
 
 /**
@@ -17,23 +18,14 @@ public record FencingToken(String deployment, String group, long epoch, long ter
 
     /** Parses an annotation; empty if the text is not a fencing token. */
     public static Optional<FencingToken> parse(String text) {
-        // A decision reads each token several times, and String.split would take most of that time.
-        int group = text.indexOf('/') + 1;
-        int epoch = text.indexOf('/', group) + 1;
-        int term = text.lastIndexOf('/') + 1;
-        if (epoch == 0 || term <= epoch) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    new FencingToken(
-                            text.substring(0, group - 1),
-                            text.substring(group, epoch - 1),
-                            Long.parseLong(text, epoch, term - 1, 10),
-                            Long.parseLong(text, term, text.length(), 10)));
-        } catch (NumberFormatException _) {
-            return Optional.empty();
-        }
+        return FencingAnnotation.parse(text)
+                .map(
+                        parts ->
+                                new FencingToken(
+                                        parts.deployment(),
+                                        parts.group(),
+                                        parts.epoch(),
+                                        parts.term()));
     }
 
     public boolean sameGroup(FencingToken other) {
@@ -46,6 +38,6 @@ public record FencingToken(String deployment, String group, long epoch, long ter
 
     @Override
     public String toString() {
-        return deployment + "/" + group + "/" + epoch + "/" + term;
+        return new FencingAnnotation(deployment, group, epoch, term).toString();
     }
 }
