@@ -60,10 +60,10 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
                     case Action.REPLACE_CREDENTIAL ->
                             new NextStep(
                                     "Replace the credential",
-                                    replaceCredential(deployment, String.valueOf(action.name())));
+                                    ControlPlaneCheck.replaceCredential(
+                                            deployment, String.valueOf(action.name())));
                     case Action.RUN_COMMANDS ->
-                            finding.reason().equals(RebuildReplicasCommand.REBUILT)
-                                            && zone.isPresent()
+                            finding.reason().equals(Group.REBUILT) && zone.isPresent()
                                     ? new NextStep(
                                             "Or, with access to LINSTOR's API",
                                             "pgctl deployment rebuild-replicas " + deployment)
@@ -74,10 +74,6 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
                             new NextStep("What to do", "pgctl explain " + finding.reason());
                     default -> null;
                 });
-    }
-
-    static String replaceCredential(String deployment, String role) {
-        return "pgctl deployment replace-credential %s --site %s".formatted(deployment, role);
     }
 
     private static NextStep recovery(String lost, String survivor, boolean confirms) {

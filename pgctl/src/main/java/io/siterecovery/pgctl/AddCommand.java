@@ -5,11 +5,14 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -150,7 +153,7 @@ final class AddCommand implements Callable<Integer> {
 
     private static Optional<String> powerChange(
             Group group, String vm, boolean halted, Optional<JsonNode> namesake) {
-        boolean ownerDecides = group.resource().at("/spec/vmPower").asText().equals("Owner");
+        boolean ownerDecides = group.ownersControlPower();
         if (halted != group.shouldRun() || (halted && ownerDecides)) {
             return Optional.empty();
         }
@@ -186,7 +189,7 @@ final class AddCommand implements Callable<Integer> {
     private int awaitProtection(GroupName name, List<String> vms) {
         Terminal terminal = options.clusters.terminal();
         GroupResources last;
-        try (var _ = new StatusLine(terminal, "validating and syncing the VMs")) {
+        try (var _ = new ProgressPrinter(terminal, "validating and syncing the VMs")) {
             last =
                     GroupResources.await(
                             options.clusters,
@@ -195,7 +198,7 @@ final class AddCommand implements Callable<Integer> {
                             now -> isProtected(now, vms) || obstacle(now, vms).isPresent());
         }
         if (isProtected(last, vms)) {
-            terminal.success(StatusCommand.count(vms.size(), "VM") + " protected in group " + name);
+            terminal.success(UserText.count(vms.size(), "VM") + " protected in group " + name);
             return 0;
         }
         terminal.failure(
@@ -205,7 +208,7 @@ final class AddCommand implements Callable<Integer> {
                 "  Next: "
                         + options.clusters.scoped(
                                 "pgctl describe pg " + name.name() + " -n " + name.namespace()));
-        return Pgctl.FAILED;
+        return ExitCodes.FAILED;
     }
 
     /** {@code Synced} may still refer to the old members, so both sites must report the VMs. */
@@ -236,7 +239,7 @@ final class AddCommand implements Callable<Integer> {
         Group group = now.current().group();
         JsonNode object = group.resource();
         if (!group.names().containsAll(vms)
-                || object.at("/status/observedGeneration").asLong()
+                || Objects.requireNonNullElse(group.status().observedGeneration(), 0L)
                         < object.at("/metadata/generation").asLong()) {
             return Optional.empty();
         }

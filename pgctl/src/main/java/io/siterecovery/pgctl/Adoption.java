@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.FencingAnnotation;
+import io.siterecovery.model.GroupOwnershipSpec;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,10 +58,10 @@ record Adoption(GroupAtSite at, FencingAnnotation token, List<String> notRecover
 
     /** Whether the GroupOwnership is still older than the token, which keeps the group frozen. */
     boolean isAheadOf(JsonNode ownership) {
-        long epoch = ownership.at("/spec/epoch").asLong();
-        return token.epoch() > epoch
-                || (token.epoch() == epoch
-                        && token.term() > ownership.at("/spec/instance/term").asLong());
+        GroupOwnershipSpec stored = LenientRecords.spec(ownership, GroupOwnershipSpec.class);
+        long term = stored.instance() == null ? 0 : stored.instance().term();
+        return token.epoch() > stored.epoch()
+                || (token.epoch() == stored.epoch() && token.term() > term);
     }
 
     /**

@@ -48,7 +48,7 @@ record Attempts<A, B>(Map<A, B> done, Map<A, Failure> failed) {
             }
             List<Callable<Result<B>>> tasks = new ArrayList<>();
             part.forEach(one -> tasks.add(() -> attempt(one, task)));
-            List<Result<B>> results = ClusterSurvey.inParallel(tasks);
+            List<Result<B>> results = Parallel.run(tasks);
             for (int i = 0; i < part.size(); i++) {
                 attempts.add(part.get(i), results.get(i));
             }

@@ -6,6 +6,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,14 +48,12 @@ final class CancelCommand implements Callable<Integer> {
                 ApiServer.path(ResourceKind.FAILOVER, found.namespace(), failover),
                 "cancel");
         FailoverStatus end;
-        try (StatusLine waitingLine = new StatusLine(terminal, "cancelling")) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "cancelling")) {
             end =
                     found.location()
                             .watch(failover)
                             .untilEnd(
-                                    status -> waitingLine.update(first(status)),
-                                    waitingLine::update,
-                                    null)
+                                    status -> printer.update(first(status)), printer::update, null)
                             .orElseThrow();
         }
         boolean cancelled = Outcome.reason(end).equals("Cancelled");
@@ -63,7 +62,7 @@ final class CancelCommand implements Callable<Integer> {
         } else {
             terminal.failure("Too late to cancel: " + first(end));
         }
-        return cancelled ? 0 : Pgctl.FAILED;
+        return cancelled ? 0 : ExitCodes.FAILED;
     }
 
     private static String first(FailoverStatus status) {

@@ -5,14 +5,12 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
-import java.util.ArrayList;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -114,19 +112,20 @@ final class ClusterSurvey {
     private static List<ClusterReply> of(Connection clusters, Function<Site, ClusterReply> ask) {
         List<Site> sites = clusters.sites();
         if (!clusters.terminal().redraws()) {
-            return inParallel(tasks(sites, ask, _ -> {}));
+            return Parallel.run(tasks(sites, ask, _ -> {}));
         }
         Set<String> pending = new ConcurrentSkipListSet<>(sites.stream().map(Site::name).toList());
-        try (StatusLine waitingLine =
-                new StatusLine(clusters.terminal(), "querying " + String.join(", ", pending))) {
-            return inParallel(
+        try (ProgressPrinter printer =
+                new ProgressPrinter(
+                        clusters.terminal(), "querying " + String.join(", ", pending))) {
+            return Parallel.run(
                     tasks(
                             sites,
                             ask,
                             site -> {
                                 pending.remove(site.name());
                                 if (!pending.isEmpty()) {
-                                    waitingLine.update("waiting for " + String.join(", ", pending));
+                                    printer.update("waiting for " + String.join(", ", pending));
                                 }
                             }));
         }
@@ -144,31 +143,6 @@ final class ClusterSurvey {
                                             return reply;
                                         })
                 .toList();
-    }
-
-    /** Runs the tasks in parallel, and returns their results in task order. */
-    static <T> List<T> inParallel(List<Callable<T>> tasks) {
-        List<FutureTask<T>> running = new ArrayList<>();
-        for (Callable<T> task : tasks) {
-            FutureTask<T> future = new FutureTask<>(task);
-            running.add(future);
-            Thread.ofVirtual().start(future);
-        }
-        List<T> results = new ArrayList<>();
-        for (FutureTask<T> task : running) {
-            try {
-                results.add(task.get());
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof Failure failure) {
-                    throw failure;
-                }
-                throw new IllegalStateException(e.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException(e);
-            }
-        }
-        return results;
     }
 
     private static ClusterReply query(Site site, Connection clusters, @Nullable String namespace) {

@@ -1,37 +1,60 @@
 package io.siterecovery.pgctl;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ManualCommand;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.OperatorCommands;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Prints the manual commands that concurrent failovers are waiting for. The commands are batched so
  * that the operator has to run only one line per node.
  */
-final class CommandPrompt implements AutoCloseable {
+final class CommandPrompt {
 
     private static final int SECONDS_TO_COLLECT = 2;
 
     private final Terminal terminal;
     private final Set<ManualCommand> known = new HashSet<>();
     private final List<ManualCommand> fresh = new ArrayList<>();
-    private final ScheduledExecutorService clock =
-            Executors.newSingleThreadScheduledExecutor(
-                    task -> Thread.ofPlatform().daemon().unstarted(task));
 
-    CommandPrompt(Terminal terminal) {
-        this.terminal = terminal;
-        var _ =
-                clock.scheduleWithFixedDelay(
-                        this::print, SECONDS_TO_COLLECT, SECONDS_TO_COLLECT, TimeUnit.SECONDS);
+    CommandPrompt(ProgressPrinter printer) {
+        this.terminal = printer.terminal();
+        printer.every(SECONDS_TO_COLLECT, this::print);
+    }
+
+    /**
+     * Watches the selected Failovers of a run's deployment in the background. With {@code
+     * drbdActions: Manual}, only they say which commands the run is waiting for.
+     */
+    void watch(StoredRun run, Predicate<JsonNode> selected) {
+        ChangeFeed feed =
+                new ChangeFeed(terminal, run.api(), ResourceKind.FAILOVER, run.namespace(), null)
+                        .withExisting();
+        Thread.ofPlatform().daemon().start(() -> read(feed, selected));
+    }
+
+    private void read(ChangeFeed feed, Predicate<JsonNode> selected) {
+        try {
+            feed.forEach(
+                    failover -> {
+                        if (selected.test(failover)) {
+                            ResourceJson.status(failover, FailoverStatus.class)
+                                    .ifPresent(this::accept);
+                        }
+                    });
+        } catch (Failure e) {
+            terminal.warning("Manual DRBD commands cannot be shown here: " + e.sentence());
+        }
     }
 
     synchronized void accept(FailoverStatus status) {
@@ -44,10 +67,5 @@ final class CommandPrompt implements AutoCloseable {
     private synchronized void print() {
         new OperatorCommands(fresh).print(terminal);
         fresh.clear();
-    }
-
-    @Override
-    public void close() {
-        clock.shutdownNow();
     }
 }

@@ -7,6 +7,7 @@ import io.siterecovery.pgctl.output.Terminal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -102,7 +103,11 @@ final class Completion {
                             .distinct()
                             .toList();
             case "WORD" -> Runbook.read().terms();
-            case "pg|failovers" -> List.of("pg", "vms", "failovers", "tests");
+            case "pg|failovers" ->
+                    Stream.concat(
+                                    Stream.of("pg", "vms"),
+                                    TableLayout.ALL.stream().map(TableLayout::plural))
+                            .toList();
             default ->
                     label.contains("|") || label.equals("protectiongroup")
                             ? List.of(label.split("\\|", -1))

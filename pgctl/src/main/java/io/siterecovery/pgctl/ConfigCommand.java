@@ -102,7 +102,7 @@ final class ConfigCommand implements Callable<Integer> {
             Terminal terminal = clusters.terminal();
             clusters.settings().validate();
             List<Answer> answers =
-                    ClusterSurvey.inParallel(
+                    Parallel.run(
                             clusters.sites().stream()
                                     .map(site -> (Callable<Answer>) () -> ask(site))
                                     .toList());
@@ -133,14 +133,14 @@ final class ConfigCommand implements Callable<Integer> {
             if (!clusters.settings().warnings().isEmpty()) {
                 terminal.failure(
                         "Some lines of the configuration are ignored. Fix the lines reported above");
-                return Pgctl.FAILED;
+                return ExitCodes.FAILED;
             }
             if (all) {
                 terminal.success("All clusters are accessible");
                 return 0;
             }
             terminal.println("  Check the kubeconfigs in " + clusters.settings().folder());
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
 
         private void reportMissingSites(Terminal terminal) {

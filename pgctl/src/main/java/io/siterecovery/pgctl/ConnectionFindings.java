@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.Finding.Action;
 import io.siterecovery.model.UserText;
@@ -37,7 +39,7 @@ record ConnectionFindings(Overview overview) {
         frozen().ifPresent(all::add);
         List<Group> unmanaged =
                 overview.groups().stream()
-                        .filter(group -> group.resource().at("/status/conditions").isEmpty())
+                        .filter(group -> orEmpty(group.status().conditions()).isEmpty())
                         .toList();
         if (!unmanaged.isEmpty()) {
             all.add(
@@ -170,7 +172,7 @@ record ConnectionFindings(Overview overview) {
         boolean stranded =
                 group.isBetweenSites()
                         || overview.activeSite(group).filter(lost::equals).isPresent();
-        return stranded && !group.is(ForceStartPlan.STOPPED)
+        return stranded && !group.is(Group.STOPPED)
                 ? group.members().stream().filter(group::canStartHere)
                 : Stream.empty();
     }

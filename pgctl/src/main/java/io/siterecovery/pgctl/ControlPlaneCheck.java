@@ -68,8 +68,7 @@ final class ControlPlaneCheck {
                                                                 .lines()
                                                                 .findFirst()
                                                                 .orElse("")),
-                                        ActionCommands.replaceCredential(
-                                                zone.deployment(), role.value())))
+                                        replaceCredential(zone.deployment(), role.value())))
                 .or(
                         () ->
                                 zone.failing(ZoneConditions.KAFKA)
@@ -92,6 +91,10 @@ final class ControlPlaneCheck {
     private static Failure failure(String what, String command) {
         return new Failure(
                 Failure.Kind.REFUSED, "nothing was changed: " + what + "\nNext: " + command);
+    }
+
+    static String replaceCredential(String deployment, String role) {
+        return "pgctl deployment replace-credential %s --site %s".formatted(deployment, role);
     }
 
     private ControlPlaneCheck() {}

@@ -7,9 +7,11 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupSpec.Member;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,18 +62,18 @@ final class CreateCommand implements Callable<Integer> {
         terminal.step("Creating Protection Group: " + name);
         api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest(namespace));
         Optional<JsonNode> checked;
-        try (StatusLine waitingLine =
-                new StatusLine(terminal, "validating the VMs and their disks")) {
+        try (ProgressPrinter printer =
+                new ProgressPrinter(terminal, "validating the VMs and their disks")) {
             checked =
                     new ObjectWatch(api, ResourceKind.PROTECTION_GROUP, namespace, name)
                             .until(
                                     resource -> {
                                         Group observed = new Group(api.name(), resource);
-                                        waitingLine.update(message(observed, Group.SYNCED));
+                                        printer.update(message(observed, Group.SYNCED));
                                         return observed.is(Group.INVALID)
                                                 || observed.is(Group.SYNCED);
                                     },
-                                    waitingLine::update,
+                                    printer::update,
                                     Duration.ofSeconds(timeout));
         }
         if (checked.isEmpty()) {
@@ -84,7 +86,7 @@ final class CreateCommand implements Callable<Integer> {
                             + name
                             + " -n "
                             + namespace);
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         Group group = new Group(api.name(), checked.get());
         if (group.is(Group.INVALID)) {
@@ -92,12 +94,10 @@ final class CreateCommand implements Callable<Integer> {
                     "The group was created, but its VMs are not protected. Validation failed: "
                             + message(group, Group.INVALID));
             terminal.println("  It is revalidated automatically once this is fixed.");
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         terminal.success(
-                StatusCommand.count(vms.size(), "VM")
-                        + " protected: "
-                        + message(group, Group.SYNCED));
+                UserText.count(vms.size(), "VM") + " protected: " + message(group, Group.SYNCED));
         terminal.println(
                 "  Check failover readiness:  pgctl failover "
                         + name

@@ -1,10 +1,15 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +76,7 @@ final class DeleteCommand implements Callable<Integer> {
                 "Deleting group %s with %s: %s"
                         .formatted(
                                 group.name(),
-                                StatusCommand.count(vms.size(), "VM"),
+                                UserText.count(vms.size(), "VM"),
                                 UserText.names(vms, vm -> vm)));
         RemoveCommand.explain(terminal, group.current().group(), vms);
         warnOfPlans(group.name());
@@ -80,7 +85,7 @@ final class DeleteCommand implements Callable<Integer> {
         }
         List<String> confirmed = group.objects().stream().map(StoredGroup::uid).toList();
         GroupResources left;
-        try (var _ = new StatusLine(terminal, "deleting")) {
+        try (var _ = new ProgressPrinter(terminal, "deleting")) {
             left =
                     GroupResources.await(
                             options.clusters,
@@ -99,7 +104,7 @@ final class DeleteCommand implements Callable<Integer> {
                                             : left.failures().getFirst().sentence()));
             terminal.println(
                     "  Check the clusters with pgctl status, then run this command again.");
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         terminal.success("Group " + group.name() + " deleted");
         terminal.println(
@@ -117,19 +122,13 @@ final class DeleteCommand implements Callable<Integer> {
         }
         for (JsonNode plan : plans) {
             boolean named =
-                    plan.at("/spec/stages")
-                            .valueStream()
-                            .flatMap(stage -> stage.path("groups").valueStream())
-                            .anyMatch(
-                                    one ->
-                                            group.equals(
-                                                    new GroupName(
-                                                            one.path("namespace").asText(),
-                                                            one.path("name").asText())));
-            if (named
-                    || plan.at("/status/groups")
-                            .valueStream()
-                            .anyMatch(one -> one.asText().equals(group.toString()))) {
+                    LenientRecords.spec(plan, RecoveryPlanSpec.class).stages().stream()
+                            .flatMap(stage -> orEmpty(stage.groups()).stream())
+                            .map(one -> new GroupName(one.namespace(), one.name()))
+                            .anyMatch(group::equals);
+            List<String> selected =
+                    orEmpty(LenientRecords.status(plan, RecoveryPlanStatus.class).groups());
+            if (named || selected.contains(group.toString())) {
                 options.clusters
                         .terminal()
                         .warning(

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.FencingAnnotation;
+import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
@@ -27,14 +28,7 @@ final class DeploymentChoice {
                 quorum.api()
                         .list(ResourceKind.GROUP_OWNERSHIP, named == null ? null : "dr-" + named);
         List<String> owners =
-                deployments(
-                        ownerships.stream()
-                                .filter(
-                                        one ->
-                                                one.at("/spec/namespace")
-                                                        .asText()
-                                                        .equals(name.namespace()))
-                                .filter(one -> one.at("/spec/group").asText().equals(name.name())));
+                deployments(ownerships.stream().filter(one -> groupOf(one).equals(name)));
         if (owners.isEmpty()) {
             throw new Failure(
                     Failure.Kind.NOT_FOUND, "group " + name + " not found on " + quorum.name());
@@ -102,6 +96,11 @@ final class DeploymentChoice {
             // The user may be allowed to fail groups over but not to read VMs.
             return Optional.empty();
         }
+    }
+
+    private static GroupName groupOf(JsonNode ownership) {
+        GroupOwnershipSpec spec = LenientRecords.spec(ownership, GroupOwnershipSpec.class);
+        return new GroupName(spec.namespace(), spec.group());
     }
 
     private static Stream<JsonNode> zones(Site quorum) {

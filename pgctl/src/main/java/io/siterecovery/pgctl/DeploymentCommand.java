@@ -8,6 +8,7 @@ import io.siterecovery.pgctl.cluster.DeploymentFile;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.TextFile;
 import io.siterecovery.pgctl.output.OutputFormat;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.nio.file.Path;
@@ -150,11 +151,11 @@ final class DeploymentCommand implements Callable<Integer> {
         private int await(Terminal terminal, String deployment) {
             long end = System.nanoTime() + Duration.ofSeconds(timeout).toNanos();
             String phase = "";
-            try (StatusLine waitingLine = new StatusLine(terminal, "Provisioning")) {
+            try (ProgressPrinter printer = new ProgressPrinter(terminal, "Provisioning")) {
                 while (System.nanoTime() < end) {
                     JsonNode now = onboarding.api().get(Onboarding.of(deployment));
                     phase = now.path("phase").asText();
-                    waitingLine.update(phase + ": " + now.path("message").asText());
+                    printer.update(phase + ": " + now.path("message").asText());
                     if (phase.equals("Active") || phase.equals("Failed")) {
                         break;
                     }
@@ -167,7 +168,7 @@ final class DeploymentCommand implements Callable<Integer> {
             }
             terminal.failure("The deployment did not become active: its phase is " + phase);
             terminal.println("  Find the cause:  pgctl deployment preflight " + deployment);
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
 
         private JsonNode createFrom(Path path) {
@@ -319,7 +320,7 @@ final class DeploymentCommand implements Callable<Integer> {
                     }
                 }
             }
-            return answer.path("passed").asBoolean() ? 0 : Pgctl.FAILED;
+            return answer.path("passed").asBoolean() ? 0 : ExitCodes.FAILED;
         }
     }
 
@@ -360,7 +361,7 @@ final class DeploymentCommand implements Callable<Integer> {
                 if (!terminal.interactive()) {
                     terminal.confirmationRequired("--yes");
                 }
-                return Pgctl.FAILED;
+                return ExitCodes.FAILED;
             }
             onboarding.api().delete(Onboarding.of(name) + (force ? "?force=true" : ""));
             terminal.success("Deployment " + name + " is being deleted");

@@ -70,17 +70,19 @@ final class DescribeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String type = kind.toLowerCase(Locale.ROOT);
-        if (GetCommand.GROUPS.contains(type)) {
+        if (KindNames.GROUPS.contains(type)) {
             describeGroup();
-        } else if (GetCommand.FAILOVERS.contains(type)) {
-            describeRequest(TableLayout.FAILOVERS);
-        } else if (GetCommand.TESTS.contains(type)) {
-            describeRequest(TableLayout.TESTS);
-        } else {
-            throw new UsageError(
-                    "unknown type %s: expected protectiongroup, failover or test"
-                            .formatted(Failure.quoted(kind)));
+            return 0;
         }
+        Optional<TableLayout> layout = TableLayout.named(type);
+        if (layout.isEmpty()) {
+            throw new UsageError(
+                    "unknown type %s: expected protectiongroup, %s"
+                            .formatted(
+                                    Failure.quoted(kind),
+                                    TableLayout.choices(TableLayout::singular)));
+        }
+        describeObject(layout.get());
         return 0;
     }
 
@@ -103,7 +105,7 @@ final class DescribeCommand implements Callable<Integer> {
                         .toList());
     }
 
-    private void describeRequest(TableLayout type) {
+    private void describeObject(TableLayout type) {
         if (clusters.deployment != null) {
             throw new UsageError(
                     "--deployment applies to groups only. Use -n dr-" + clusters.deployment);
@@ -164,7 +166,7 @@ final class DescribeCommand implements Callable<Integer> {
                     condition.path("type").asText(),
                     condition.path("status").asText(),
                     condition.path("reason").asText(),
-                    age(condition.path("lastTransitionTime")),
+                    Timestamps.age(condition.path("lastTransitionTime")),
                     message(condition));
         }
         section("Conditions", conditions.empty() ? List.of() : conditions.lines());
@@ -196,7 +198,7 @@ final class DescribeCommand implements Callable<Integer> {
             table.row(
                     event.object().path("type").asText(),
                     event.object().path("reason").asText(),
-                    age(event.object().path("lastTimestamp")),
+                    Timestamps.age(event.object().path("lastTimestamp")),
                     event.site().name(),
                     message(event.object()));
         }
@@ -225,12 +227,5 @@ final class DescribeCommand implements Callable<Integer> {
 
     private void warn(Failure failure) {
         clusters.terminal().error("pgctl: " + failure.sentence());
-    }
-
-    /** The time since a timestamp, as kubectl prints it. */
-    static String age(JsonNode timestamp) {
-        return timestamp.isTextual()
-                ? StatusCommand.ago(Timestamps.read(timestamp.asText()))
-                : "<unknown>";
     }
 }

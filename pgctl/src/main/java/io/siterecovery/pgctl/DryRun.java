@@ -47,10 +47,7 @@ final class DryRun {
                 !reason.equals("UnsafeToRemoveTaints"),
                 "No other Protection Groups running on target nodes with DRBD taints",
                 "");
-        boolean healthy =
-                observed.stream()
-                        .anyMatch(
-                                group -> "Healthy".equals(group.statusValue("replicationHealth")));
+        boolean healthy = observed.stream().anyMatch(Group::isReplicationHealthy);
         check(healthy, "DRBD replication healthy", "");
         terminal.println("Estimated failover time: " + estimate(result));
         FailoverSummary.forecast(terminal, location.name(), result);

@@ -7,6 +7,7 @@ import io.siterecovery.pgctl.SitePlan.Consent;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.VmPlan;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Optional;
@@ -105,13 +106,14 @@ final class Evacuation {
     private List<GroupPlan> plan(SitePlanner planner) {
         List<Group> groups = planner.groups();
         AtomicInteger checked = new AtomicInteger();
-        try (StatusLine line = new StatusLine(terminal, "checking " + groups.size() + " groups")) {
+        try (ProgressPrinter printer =
+                new ProgressPrinter(terminal, "checking " + groups.size() + " groups")) {
             Attempts<Group, Optional<GroupPlan>> plans =
                     Attempts.of(
                             groups,
                             group -> {
                                 Optional<GroupPlan> plan = planner.plan(group);
-                                line.update(
+                                printer.update(
                                         "checked %d of %d groups"
                                                 .formatted(
                                                         checked.incrementAndGet(), groups.size()));

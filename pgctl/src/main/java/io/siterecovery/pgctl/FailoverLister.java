@@ -2,17 +2,17 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.pgctl.TableLayout.Column;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the running and finished failovers or test failovers of all clusters. */
+/** Lists the objects of one kind on all clusters, newest first. */
 final class FailoverLister {
 
     private record Found(Site site, JsonNode resource) {
@@ -75,7 +75,7 @@ final class FailoverLister {
                             wanted.stream().map(Found::resource).toList(),
                             name != null && wanted.size() == 1));
         } else if (wanted.isEmpty()) {
-            throw failure != null ? failure : GetCommand.nothing(layout.plural(), namespace);
+            throw failure != null ? failure : GetCommand.nothing(layout.title(), namespace);
         } else {
             table(wanted).lines().forEach(terminal::println);
         }
@@ -99,19 +99,19 @@ final class FailoverLister {
     }
 
     private Table table(List<Found> orders) {
-        boolean wide = output.form.wide();
-        List<String> headings = layout.headings(wide);
-        if (namespace == null) {
-            headings.addFirst("NAMESPACE");
+        List<Column> columns = new ArrayList<>(layout.columns());
+        if (output.form.wide()) {
+            columns.addAll(layout.wideColumns());
         }
-        Table table = new Table(headings.toArray(String[]::new));
+        if (namespace == null) {
+            columns.addFirst(Column.NAMESPACE);
+        }
+        Table table = new Table(columns.stream().map(Column::heading).toArray(String[]::new));
         for (Found one : orders) {
-            String age = StatusCommand.ago(Instant.parse(one.created()));
-            List<String> cells = layout.cells(one.resource(), age, one.site().name(), wide);
-            if (namespace == null) {
-                cells.addFirst(one.text("namespace"));
-            }
-            table.row(cells.toArray(String[]::new));
+            table.row(
+                    columns.stream()
+                            .map(column -> column.cell().apply(one.resource(), one.site()))
+                            .toArray(String[]::new));
         }
         return table;
     }

@@ -9,17 +9,11 @@ import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.FailoverWatch;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -36,9 +30,6 @@ record FailoverLocation(ApiServer api, String namespace, GroupName name, Optiona
 
     /** If there is no result after this long, pgctl diagnoses the control plane. */
     private static final Duration FIRST_STATUS = Duration.ofSeconds(3);
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** Keeps the names of dry runs unique within one second. */
     private static final AtomicInteger DRY_RUNS = new AtomicInteger();
@@ -114,7 +105,7 @@ record FailoverLocation(ApiServer api, String namespace, GroupName name, Optiona
                                                                 : 2))
                         .orElseThrow();
         throw first.kind() == Failure.Kind.NOT_FOUND
-                ? new Failure(first.kind(), notFoundMessage(clusters, name))
+                ? new Failure(first.kind(), Groups.notFoundMessage(clusters, name))
                 : first;
     }
 
@@ -153,40 +144,6 @@ record FailoverLocation(ApiServer api, String namespace, GroupName name, Optiona
                 : group.flatMap(found -> DeploymentChoice.inToken(api, found));
     }
 
-    /** The not-found message for a group. It suggests other namespaces that have the name. */
-    static String notFoundMessage(Connection clusters, GroupName name) {
-        Set<String> otherNamespaces = new LinkedHashSet<>();
-        for (Site site : clusters.workloads()) {
-            try {
-                for (JsonNode group : site.api().list(ResourceKind.PROTECTION_GROUP, null)) {
-                    JsonNode metadata = group.path("metadata");
-                    if (metadata.path("name").asText().equals(name.name())) {
-                        otherNamespaces.add(metadata.path("namespace").asText());
-                    }
-                }
-            } catch (Failure e) {
-                // The hint is optional.
-            }
-        }
-        otherNamespaces.remove(name.namespace());
-        return "ProtectionGroup "
-                + Failure.quoted(name.name())
-                + " not found in namespace "
-                + name.namespace()
-                + (clusters.deployment == null ? "" : " of deployment " + clusters.deployment)
-                + (otherNamespaces.isEmpty()
-                        ? ". To list all groups, run: pgctl get pg -A"
-                        : ". It exists in "
-                                + String.join(", ", otherNamespaces)
-                                + ": add -n "
-                                + otherNamespaces.iterator().next());
-    }
-
-    /** Generates a resource name from the group, the operation and the current time. */
-    static String generateName(String group, String what) {
-        return group + "-" + what + "-" + TIME.format(Instant.now());
-    }
-
     /** True if the Failovers are created in {@code dr-<deployment>} on the quorum cluster. */
     boolean isOnQuorumCluster() {
         return !namespace.equals(name.namespace());
@@ -201,8 +158,10 @@ record FailoverLocation(ApiServer api, String namespace, GroupName name, Optiona
     String submit(FailoverRequest request, Settings settings) {
         String failover =
                 request.dryRun()
-                        ? generateName(name.name(), "dry-run") + "-" + DRY_RUNS.incrementAndGet()
-                        : generateName(name.name(), "failover");
+                        ? Requests.generateName(name.name(), "dry-run")
+                                + "-"
+                                + DRY_RUNS.incrementAndGet()
+                        : Requests.generateName(name.name(), "failover");
         return create(failover, request.spec(name, isOnQuorumCluster()), settings);
     }
 

@@ -9,6 +9,7 @@ import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.failover.FailoverWatch;
 import io.siterecovery.pgctl.failover.Progress;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.Objects;
@@ -41,28 +42,24 @@ final class FailoverMonitor {
     /** Returns the exit code. */
     int follow(String failover) {
         Integer drbdWait = clusters.settings().seconds(Settings.DRBD_WAIT_TIME);
-        Progress progress =
+        ProgressPrinter printer = new ProgressPrinter(terminal);
+        Progress steps =
                 new Progress(
-                        terminal, Objects.requireNonNullElse(drbdWait, DEFAULT_DRBD_WAIT_SECONDS));
-        Thread onInterrupt =
-                new Thread(() -> summary.interrupted(failover, progress.ownershipTransferred()));
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
+                        printer, Objects.requireNonNullElse(drbdWait, DEFAULT_DRBD_WAIT_SECONDS));
         Optional<FailoverStatus> end;
-        try (StatusLine waitingLine = new StatusLine(terminal, progress.waiting())) {
+        try (printer) {
+            printer.onInterrupt(() -> summary.interrupted(failover, steps.ownershipTransferred()));
             end =
                     watch(failover)
                             .untilEnd(
                                     status -> {
-                                        progress.accept(status);
-                                        waitingLine.update(progress.waiting());
+                                        steps.accept(status);
+                                        printer.update(steps.waiting());
                                     },
-                                    waitingLine::update,
+                                    printer::update,
                                     timeout == null ? null : Duration.ofSeconds(timeout));
-        } finally {
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
-        return end.map(summary::ended)
-                .orElseGet(() -> summary.timedOut(failover, progress.waiting()));
+        return end.map(summary::ended).orElseGet(() -> summary.timedOut(failover, steps.waiting()));
     }
 
     /** The operation in {@code dr-<d>} continues if the site that has the request is lost. */

@@ -5,9 +5,9 @@ import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.failover.Outcome;
-import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.output.Terminal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
@@ -85,9 +85,9 @@ final class FailoverSummary {
                                 : "All other VMs now running on ")
                         + target
                         + " ("
-                        + Progress.seconds(status)
+                        + seconds(status)
                         + " s; "
-                        + Progress.dataLoss(status)
+                        + DataLossText.sentence(status)
                         + ")");
         left.forEach(vm -> printNotRecovered(terminal, vm));
         terminal.println(
@@ -106,7 +106,9 @@ final class FailoverSummary {
         List<VmPlan> vms = VmPlan.of(dryRun, List.of());
         boolean movesNoData = Outcome.isCompleted(dryRun) && dryRun.dataLoss() == null;
         terminal.sentence(
-                "", "  ", movesNoData ? DataLossText.LABEL + "none" : Progress.dataLoss(dryRun));
+                "",
+                "  ",
+                movesNoData ? DataLossText.LABEL + "none" : DataLossText.sentence(dryRun));
         if (!left.isEmpty() && !vms.isEmpty()) {
             terminal.failure(
                     "%d of %d VMs will not be recovered".formatted(left.size(), vms.size()));
@@ -117,7 +119,7 @@ final class FailoverSummary {
                                 vm.name()
                                         + " cannot be recovered and will be stopped at both sites: "
                                         + reason(vm)));
-        SitePlan.warn(terminal, group.namespace(), vms);
+        warn(terminal, group.namespace(), vms);
     }
 
     /** Reports a VM that was not recovered, with the cause and the next step. */
@@ -199,7 +201,7 @@ final class FailoverSummary {
                                     target,
                                     vms.stream().filter(vm -> vm.state().equals("Running")).count(),
                                     vms.size(),
-                                    Progress.dataLoss(status)));
+                                    DataLossText.sentence(status)));
         }
         terminal.println(
                 "  Retry:    "
@@ -224,5 +226,20 @@ final class FailoverSummary {
         if (!granted) {
             terminal.error("To cancel it, run: " + command("cancel " + failover));
         }
+    }
+
+    /** The failover's duration in seconds, rounded up. */
+    private static long seconds(FailoverStatus status) {
+        return status.startedAt() == null || status.finishedAt() == null
+                ? 0
+                : Math.ceilDiv(
+                        Duration.between(status.startedAt(), status.finishedAt()).toMillis(), 1000);
+    }
+
+    /** Warnings are never truncated, because each concerns a VM that is about to start. */
+    static void warn(Terminal terminal, String namespace, List<VmPlan> vms) {
+        vms.stream()
+                .filter(vm -> !vm.warning().isEmpty())
+                .forEach(vm -> terminal.warning(namespace + "/" + vm.name() + " " + vm.warning()));
     }
 }

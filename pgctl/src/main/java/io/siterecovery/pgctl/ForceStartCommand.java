@@ -1,11 +1,14 @@
 package io.siterecovery.pgctl;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +95,7 @@ final class ForceStartCommand implements Callable<Integer> {
             return report.exitCode(List.of());
         }
         if (!isConfirmed(lost)) {
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         List<ForcedBoot.Result> results = start(api, starting);
         report.outcome(
@@ -158,18 +161,18 @@ final class ForceStartCommand implements Callable<Integer> {
         String path = ApiServer.path(ResourceKind.FAILOVER, location.namespace(), probe);
         boolean responds =
                 new ObjectWatch(location.api(), ResourceKind.FAILOVER, location.namespace(), probe)
-                        .until(
-                                one ->
-                                        one.path("status").has("step")
-                                                || one.path("status").has("state"),
-                                _ -> {},
-                                CONTROL_PLANE_RESPONDS)
+                        .until(ForceStartCommand::isHandled, _ -> {}, CONTROL_PLANE_RESPONDS)
                         .isPresent();
         location.api().delete(path);
         if (responds) {
             throw refusal(
                     "pgctl cannot reach the quorum cluster, but the control plane is running, so use a regular failover instead");
         }
+    }
+
+    private static boolean isHandled(JsonNode failover) {
+        FailoverStatus status = LenientRecords.status(failover, FailoverStatus.class);
+        return status.step() != null || status.state() != null;
     }
 
     private static Failure refusal(String why) {
@@ -236,7 +239,7 @@ final class ForceStartCommand implements Callable<Integer> {
                                             .add(vm));
         }
         fenced.forEach((deployment, vms) -> FenceOverride.unfence(api, deployment, vms));
-        try (StatusLine _ = new StatusLine(clusters.terminal(), "starting VMs")) {
+        try (ProgressPrinter _ = new ProgressPrinter(clusters.terminal(), "starting VMs")) {
             return ForcedStages.run(plans, boot.andThen(ForcedBoot::run));
         }
     }

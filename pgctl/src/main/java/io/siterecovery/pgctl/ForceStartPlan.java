@@ -14,8 +14,6 @@ import java.util.stream.Stream;
  * incomplete or stale stays fenced, so that a regular failover can still recover it.
  */
 record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
-    /** The condition type of a group that was stopped intentionally. */
-    static final String STOPPED = "Stopped";
 
     /**
      * Disk states that do not rule out a start. DRBD itself refuses a disk that has since gone bad.
@@ -57,7 +55,7 @@ record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
         if (at.mayRun(vm) && !isAwaitingItsTurn(at, vm)) {
             return new Entry(vm, Action.NONE, at.group().cluster() + " already owns it");
         }
-        if (at.group().is(STOPPED)) {
+        if (at.group().is(Group.STOPPED)) {
             return new Entry(vm, Action.NONE, "the group is stopped");
         }
         return obstacle(at, vm, lost, pvcs)
@@ -102,7 +100,7 @@ record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
     }
 
     private static Optional<String> offOnPurpose(GroupAtSite at, String vm) {
-        boolean byOwner = at.group().resource().at("/spec/vmPower").asText().equals("Owner");
+        boolean byOwner = at.group().ownersControlPower();
         return switch (at.power(vm)) {
             case "finished" -> Optional.of("ran to completion");
             case "off" -> Optional.of("powered off by its owner").filter(_ -> byOwner);

@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.failover.Outcome;
@@ -36,7 +38,7 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
                 "To start on %s: %s. Cannot start: %d. Data loss: unknown"
                         .formatted(
                                 survivor.name(),
-                                StatusCommand.count(count(ForceStartPlan.Action.START), "VM"),
+                                UserText.count(count(ForceStartPlan.Action.START), "VM"),
                                 count(ForceStartPlan.Action.BLOCKED)));
     }
 
@@ -78,7 +80,7 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
         int wanted = count(ForceStartPlan.Action.START);
         String summary =
                 "%d of %s started on %s"
-                        .formatted(running, StatusCommand.count(wanted, "VM"), survivor.name());
+                        .formatted(running, UserText.count(wanted, "VM"), survivor.name());
         if (running == wanted) {
             terminal.success(summary);
         } else {
@@ -140,12 +142,10 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
     }
 
     private static Stream<String> resources(Group group, String vm) {
-        return group.resource()
-                .at("/status/virtualMachines")
-                .valueStream()
-                .filter(member -> member.path("name").asText().equals(vm))
-                .flatMap(member -> member.path("volumes").valueStream())
-                .map(volume -> volume.path("drbdResource").asText())
+        return orEmpty(group.status().virtualMachines()).stream()
+                .filter(member -> member.name().equals(vm))
+                .flatMap(member -> orEmpty(member.volumes()).stream())
+                .flatMap(volume -> Stream.ofNullable(volume.drbdResource()))
                 .filter(resource -> SHELL_WORD.matcher(resource).matches());
     }
 

@@ -97,7 +97,7 @@ final class ForcedBoot {
             }
             left.removeAll(turn);
             List<Optional<String>> problems =
-                    ClusterSurvey.inParallel(
+                    Parallel.run(
                             turn.stream()
                                     .<Callable<Optional<String>>>map(
                                             vm -> () -> boot(vm, !left.isEmpty()))

@@ -36,12 +36,12 @@ final class ForcedStages {
         }
         List<Callable<List<T>>> tasks = new ArrayList<>();
         plans.values().forEach(stages -> tasks.add(() -> inTurn(stages.values())));
-        return ClusterSurvey.inParallel(tasks).stream().flatMap(List::stream).toList();
+        return Parallel.run(tasks).stream().flatMap(List::stream).toList();
     }
 
     private static <T> List<T> inTurn(Collection<List<Callable<T>>> stages) {
         List<T> results = new ArrayList<>();
-        stages.forEach(stage -> results.addAll(ClusterSurvey.inParallel(stage)));
+        stages.forEach(stage -> results.addAll(Parallel.run(stage)));
         return results;
     }
 

@@ -1,8 +1,8 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.cluster.Failure;
-import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,13 +17,6 @@ sealed class GetCommand implements Callable<Integer> {
     /** {@code pgctl list}: an alias of {@code pgctl get}. */
     @Command(name = "list", description = "Alias for get.")
     static final class Listing extends GetCommand {}
-
-    static final List<String> GROUPS =
-            List.of("protectiongroup", "protectiongroups", "protection-group", "pg", "pgs");
-    static final List<String> FAILOVERS = List.of("failover", "failovers", "fo");
-
-    static final List<String> TESTS =
-            List.of("test", "tests", "testfailover", "testfailovers", "tfo");
 
     @Parameters(
             index = "0",
@@ -50,7 +43,7 @@ sealed class GetCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String wanted = kind.toLowerCase(Locale.ROOT);
-        if (GROUPS.contains(wanted)) {
+        if (KindNames.GROUPS.contains(wanted)) {
             GroupLister lister = new GroupLister(clusters, output);
             if (name == null) {
                 lister.list(allClusters);
@@ -61,25 +54,23 @@ sealed class GetCommand implements Callable<Integer> {
             }
             return 0;
         }
-        if (VmLister.KINDS.contains(wanted)) {
+        if (KindNames.VMS.contains(wanted)) {
             new VmLister(clusters, output, allClusters).list(name);
             return 0;
         }
         if (wanted.equals(UnprotectedLister.KIND)) {
             return new UnprotectedLister(clusters, output).list(name);
         }
-        if (FAILOVERS.contains(wanted)) {
-            new FailoverLister(clusters, output, TableLayout.FAILOVERS).list(name);
-            return 0;
-        }
-        if (TESTS.contains(wanted)) {
-            new FailoverLister(clusters, output, TableLayout.TESTS).list(name);
+        Optional<TableLayout> layout = TableLayout.named(wanted);
+        if (layout.isPresent()) {
+            new FailoverLister(clusters, output, layout.get()).list(name);
             return 0;
         }
         throw new UsageError(
                 "unknown resource type "
                         + Failure.quoted(kind)
-                        + ". Use protectiongroups, vms, unprotected, failovers or tests");
+                        + ". Use protectiongroups, vms, unprotected, "
+                        + TableLayout.choices(TableLayout::plural));
     }
 
     /** The error for an empty list, worded like kubectl's. */

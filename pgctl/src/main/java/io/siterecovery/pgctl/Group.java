@@ -1,30 +1,38 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
+import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
 import io.siterecovery.model.ResourceJson;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ProtectionGroup as observed on one cluster. Fields are read from the JSON on demand, because
- * binding records by reflection takes as long as the request itself.
+ * A ProtectionGroup as observed on one cluster.
  *
  * @param cluster the cluster it was read from
  */
-record Group(String cluster, JsonNode resource) {
+record Group(String cluster, TypedObject<ProtectionGroupSpec, ProtectionGroupStatus> object) {
 
     static final String READY = ConditionType.READY_FOR_FAILOVER.type();
     static final String SYNCED = ConditionType.SYNCED.type();
@@ -34,6 +42,11 @@ record Group(String cluster, JsonNode resource) {
 
     static final String STANDBY_LOSS = ConditionType.TOLERATES_STANDBY_LOSS.type();
     static final String SPLIT_BRAIN = ConditionType.SPLIT_BRAIN_SUSPECTED.type();
+
+    /** The condition type of a group that was stopped intentionally. */
+    static final String STOPPED = "Stopped";
+
+    static final String REBUILT = "ReplicasRebuilt";
 
     /** DRBD disk states from which a failover can start a VM. */
     private static final Set<String> USABLE_DISKS = Set.of("UpToDate", "Consistent");
@@ -65,17 +78,36 @@ record Group(String cluster, JsonNode resource) {
         }
     }
 
+    Group(String cluster, JsonNode resource) {
+        this(
+                cluster,
+                new TypedObject<>(
+                        resource, ProtectionGroupSpec.class, ProtectionGroupStatus.class));
+    }
+
+    JsonNode resource() {
+        return object.json();
+    }
+
+    ProtectionGroupSpec spec() {
+        return object.spec();
+    }
+
+    ProtectionGroupStatus status() {
+        return object.status();
+    }
+
     String namespace() {
-        return resource.at("/metadata/namespace").asText();
+        return object.namespace();
     }
 
     String name() {
-        return resource.at("/metadata/name").asText();
+        return object.name();
     }
 
     Instant created() {
         return Timestamps.read(
-                resource.at("/metadata/creationTimestamp").asText("1970-01-01T00:00:00Z"));
+                resource().at("/metadata/creationTimestamp").asText("1970-01-01T00:00:00Z"));
     }
 
     /** {@code <namespace>/<name>}, the form used in messages. */
@@ -93,12 +125,12 @@ record Group(String cluster, JsonNode resource) {
     }
 
     long epoch() {
-        return status("ownershipEpoch").asLong();
+        return Objects.requireNonNullElse(status().ownershipEpoch(), 0L);
     }
 
     /** The active site; null if there is none. */
     @Nullable String activeSite() {
-        return status("activeCluster").asText(null);
+        return status().activeCluster();
     }
 
     /** True if this cluster is the active site, even if the deployment has another name for it. */
@@ -107,46 +139,37 @@ record Group(String cluster, JsonNode resource) {
     }
 
     int priority() {
-        return spec("priority").asInt(DEFAULT_PRIORITY);
+        return Objects.requireNonNullElse(spec().priority(), DEFAULT_PRIORITY);
     }
 
     Optional<PlanStage> planStage() {
-        return Optional.of(status("planStage"))
-                .filter(JsonNode::isObject)
-                .map(
-                        json ->
-                                new PlanStage(
-                                        json.path("plan").asText(),
-                                        json.path("stage").asText(),
-                                        json.path("position").asInt()));
+        return Optional.ofNullable(status().planStage());
     }
 
     boolean shouldRun() {
-        return !spec("desiredState").asText().equals("stopped");
+        return !"stopped".equals(spec().desiredState());
+    }
+
+    /** Whether a VM that its owner has powered off stays off. */
+    boolean ownersControlPower() {
+        return "Owner".equals(spec().vmPower());
     }
 
     /** The names of its VMs. */
     List<String> names() {
-        return spec("virtualMachines").valueStream().map(vm -> vm.path("name").asText()).toList();
+        return spec().virtualMachines().stream().map(ProtectionGroupSpec.Member::name).toList();
     }
 
     List<Vm> members() {
-        return status("virtualMachines")
-                .valueStream()
-                .map(
-                        vm ->
-                                new Vm(
-                                        vm.path("name").asText(),
-                                        vm.path("state").asText(),
-                                        vm.path("reason").asText(null),
-                                        disks(vm)))
+        return orEmpty(status().virtualMachines()).stream()
+                .map(vm -> new Vm(vm.name(), vm.state(), vm.reason(), disks(vm)))
                 .toList();
     }
 
-    private static Map<String, String> disks(JsonNode vm) {
+    private static Map<String, String> disks(MemberStatus vm) {
         Map<String, String> disks = new TreeMap<>();
-        for (JsonNode volume : vm.path("volumes")) {
-            disks.put(volume.path("pvc").asText(), volume.path("localDisk").asText("Unknown"));
+        for (VolumeStatus volume : orEmpty(vm.volumes())) {
+            disks.put(volume.pvc(), Objects.requireNonNullElse(volume.localDisk(), "Unknown"));
         }
         return disks;
     }
@@ -173,7 +196,7 @@ record Group(String cluster, JsonNode resource) {
     }
 
     int size() {
-        return spec("virtualMachines").size();
+        return spec().virtualMachines().size();
     }
 
     long running() {
@@ -182,35 +205,34 @@ record Group(String cluster, JsonNode resource) {
 
     /** The VMs that run and can write; empty if that is not known of all. */
     Optional<Long> available() {
-        List<String> states = status("virtualMachines").findValuesAsText("availability");
+        List<Availability> states =
+                orEmpty(status().virtualMachines()).stream()
+                        .flatMap(vm -> Stream.ofNullable(vm.availability()))
+                        .toList();
         if (states.isEmpty()) {
             return Optional.of(running()).filter(_ -> isActiveHere());
         }
-        return states.contains(Availability.UNKNOWN.toString())
+        return states.contains(Availability.UNKNOWN)
                 ? Optional.empty()
-                : Optional.of(
-                        (long) Collections.frequency(states, Availability.RUNNING.toString()));
+                : Optional.of((long) Collections.frequency(states, Availability.RUNNING));
     }
 
     List<Finding> findings() {
-        return findingsOf(resource);
-    }
-
-    static List<Finding> findingsOf(JsonNode object) {
-        return object.at("/status/findings")
-                .valueStream()
-                .map(one -> ResourceJson.read("status.findings", one, Finding.class))
-                .toList();
+        return orEmpty(status().findings());
     }
 
     /** The value of a status field, or a dash. */
-    String statusValue(String field) {
-        return status(field).asText("-");
+    String statusValue(Function<ProtectionGroupStatus, @Nullable String> field) {
+        return Objects.requireNonNullElse(field.apply(status()), "-");
+    }
+
+    boolean isReplicationHealthy() {
+        return "Healthy".equals(status().replicationHealth());
     }
 
     /** The data that would be lost if the active site failed now, worded as in Site Manager. */
     String dataAtRisk() {
-        JsonNode risk = status("dataAtRisk");
+        JsonNode risk = resource().at("/status/dataAtRisk");
         return DataLossText.atRisk(
                 risk.isObject()
                         ? ResourceJson.read("status.dataAtRisk", risk, DataAtRisk.class)
@@ -219,19 +241,9 @@ record Group(String cluster, JsonNode resource) {
     }
 
     Optional<Condition> condition(String type) {
-        return status("conditions")
-                .valueStream()
-                .filter(condition -> condition.path("type").asText().equals(type))
-                .findFirst()
-                .map(
-                        condition ->
-                                new Condition(
-                                        type,
-                                        condition.path("status").asText(),
-                                        condition.path("reason").asText(),
-                                        condition.path("message").asText(),
-                                        null,
-                                        null));
+        return orEmpty(status().conditions()).stream()
+                .filter(condition -> condition.type().equals(type))
+                .findFirst();
     }
 
     boolean is(String type) {
@@ -290,13 +302,5 @@ record Group(String cluster, JsonNode resource) {
     /** True if an emergency failover is known to need no confirmation. */
     boolean recoversUnattended() {
         return reason(EMERGENCY).equals("Unattended") && notRecovered().isEmpty();
-    }
-
-    private JsonNode spec(String field) {
-        return resource.path("spec").path(field);
-    }
-
-    private JsonNode status(String field) {
-        return resource.path("status").path(field);
     }
 }

@@ -52,6 +52,6 @@ final class GroupEditOptions {
 
     /** The exit code of a command that was not {@link #confirmed}. */
     int unconfirmed() {
-        return dryRun ? 0 : Pgctl.FAILED;
+        return dryRun ? 0 : ExitCodes.FAILED;
     }
 }

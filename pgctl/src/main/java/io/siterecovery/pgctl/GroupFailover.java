@@ -1,11 +1,13 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
-import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.failover.VmPlan;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +75,7 @@ final class GroupFailover {
         }
         describe(location, preflight);
         if (!(confirms ? confirmsSource(preflight) : isConfirmed(preflight))) {
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         String failover;
         FailoverLocation preferred = primaryIfPlanned(location);
@@ -114,9 +116,9 @@ final class GroupFailover {
     }
 
     private FailoverStatus dryRun(FailoverLocation location, FailoverRequest request) {
-        try (StatusLine waitingLine = new StatusLine(terminal, "running pre-flight checks")) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "running pre-flight checks")) {
             return location.dryRun(
-                    request, clusters, waitingLine::update, options.timeout, options.dryRun);
+                    request, clusters, printer::update, options.timeout, options.dryRun);
         }
     }
 
@@ -188,9 +190,7 @@ final class GroupFailover {
                 SourceConfirmation.question(
                         preflight.sourceCluster() + " is off",
                         "Recover %s on %s?"
-                                .formatted(
-                                        StatusCommand.count(vms, "VM"),
-                                        preflight.targetCluster())));
+                                .formatted(UserText.count(vms, "VM"), preflight.targetCluster())));
     }
 
     private boolean isConfirmed(FailoverStatus preflight) {
@@ -201,7 +201,7 @@ final class GroupFailover {
         }
         if (!terminal.interactive()) {
             terminal.confirmationRequired(
-                    lossless ? "--yes" : "--accept-loss. " + Progress.dataLoss(preflight));
+                    lossless ? "--yes" : "--accept-loss. " + DataLossText.sentence(preflight));
             return false;
         }
         return terminal.confirm("Continue?");

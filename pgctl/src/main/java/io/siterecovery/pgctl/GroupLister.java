@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Table;
@@ -121,7 +122,7 @@ final class GroupLister {
         if (failure != null && failure.kind() != Failure.Kind.NOT_FOUND) {
             throw failure;
         }
-        throw new Failure(Failure.Kind.NOT_FOUND, FailoverLocation.notFoundMessage(clusters, name));
+        throw new Failure(Failure.Kind.NOT_FOUND, Groups.notFoundMessage(clusters, name));
     }
 
     /** Prints the state of the group and its VMs on each cluster. */
@@ -145,11 +146,12 @@ final class GroupLister {
                         new Table("NAME", "STATE", "VMS", "HEALTH", "CURRENT", "SYNC")
                                 .row(
                                         observed.name(),
-                                        observed.statusValue("state"),
+                                        observed.statusValue(ProtectionGroupStatus::state),
                                         "" + observed.size(),
-                                        observed.statusValue("replicationHealth"),
-                                        observed.statusValue("currentState"),
-                                        observed.statusValue("syncState"))
+                                        observed.statusValue(
+                                                ProtectionGroupStatus::replicationHealth),
+                                        observed.statusValue(ProtectionGroupStatus::currentState),
+                                        observed.statusValue(ProtectionGroupStatus::syncState))
                                 .lines()
                                 .forEach(terminal::println);
                         for (Group.Vm vm : observed.members()) {
@@ -200,14 +202,14 @@ final class GroupLister {
                                 group.name(),
                                 activeSite != null && unreachable.contains(activeSite)
                                         ? "unknown"
-                                        : group.statusValue("currentState"),
+                                        : group.statusValue(ProtectionGroupStatus::currentState),
                                 "" + group.size(),
-                                group.statusValue("replication"),
-                                group.statusValue("syncState"),
-                                group.statusValue("replicationHealth"),
+                                group.statusValue(ProtectionGroupStatus::replication),
+                                group.statusValue(ProtectionGroupStatus::syncState),
+                                group.statusValue(ProtectionGroupStatus::replicationHealth),
                                 activeSite == null ? "-" : activeSite,
                                 group.readiness(),
-                                StatusCommand.ago(group.created())));
+                                Timestamps.ago(group.created())));
         if (output.form.wide()) {
             cells.add(group.shouldRun() ? "running" : "stopped");
             cells.add("" + group.priority());

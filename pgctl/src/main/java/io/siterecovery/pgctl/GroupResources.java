@@ -29,8 +29,7 @@ record GroupResources(GroupName name, List<StoredGroup> objects, List<Failure> f
             return found;
         }
         throw found.failures.isEmpty()
-                ? new Failure(
-                        Failure.Kind.NOT_FOUND, FailoverLocation.notFoundMessage(clusters, name))
+                ? new Failure(Failure.Kind.NOT_FOUND, Groups.notFoundMessage(clusters, name))
                 : found.failures.getFirst();
     }
 

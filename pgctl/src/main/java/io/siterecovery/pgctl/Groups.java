@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads ProtectionGroups from clusters. */
@@ -36,6 +38,35 @@ final class Groups {
         return site.api().list(ResourceKind.PROTECTION_GROUP, namespace).stream()
                 .map(group -> new Group(site.name(), group))
                 .toList();
+    }
+
+    /** The not-found message for a group. It suggests other namespaces that have the name. */
+    static String notFoundMessage(Connection clusters, GroupName name) {
+        Set<String> otherNamespaces = new LinkedHashSet<>();
+        for (Site site : clusters.workloads()) {
+            try {
+                for (JsonNode group : site.api().list(ResourceKind.PROTECTION_GROUP, null)) {
+                    JsonNode metadata = group.path("metadata");
+                    if (metadata.path("name").asText().equals(name.name())) {
+                        otherNamespaces.add(metadata.path("namespace").asText());
+                    }
+                }
+            } catch (Failure e) {
+                // The hint is optional.
+            }
+        }
+        otherNamespaces.remove(name.namespace());
+        return "ProtectionGroup "
+                + Failure.quoted(name.name())
+                + " not found in namespace "
+                + name.namespace()
+                + (clusters.deployment == null ? "" : " of deployment " + clusters.deployment)
+                + (otherNamespaces.isEmpty()
+                        ? ". To list all groups, run: pgctl get pg -A"
+                        : ". It exists in "
+                                + String.join(", ", otherNamespaces)
+                                + ": add -n "
+                                + otherNamespaces.iterator().next());
     }
 
     private Groups() {}

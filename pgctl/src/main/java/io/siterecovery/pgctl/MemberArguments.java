@@ -25,7 +25,7 @@ final class MemberArguments {
     String group = "";
 
     List<String> vms() {
-        if (!VmLister.KINDS.contains(kind.toLowerCase(Locale.ROOT))) {
+        if (!KindNames.VMS.contains(kind.toLowerCase(Locale.ROOT))) {
             throw new UsageError("expected vm, not " + Failure.quoted(kind));
         }
         for (String vm : vms) {

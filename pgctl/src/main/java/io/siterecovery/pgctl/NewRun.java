@@ -104,7 +104,7 @@ final class NewRun {
                             options.quorum(),
                             found.at("/metadata/namespace").asText(),
                             Objects.requireNonNullElseGet(
-                                    name, () -> FailoverLocation.generateName(plan, what)),
+                                    name, () -> Requests.generateName(plan, what)),
                             spec,
                             clusters.settings());
         } catch (Failure e) {

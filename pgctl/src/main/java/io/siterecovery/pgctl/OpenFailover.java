@@ -2,24 +2,32 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
+import java.util.Objects;
 import java.util.Optional;
 
 /** An unfinished Failover, as stored on the cluster {@code site}. */
-record OpenFailover(Site site, JsonNode resource) {
+record OpenFailover(Site site, TypedObject<FailoverSpec, FailoverStatus> object) {
+
+    OpenFailover(Site site, JsonNode resource) {
+        this(site, new TypedObject<>(resource, FailoverSpec.class, FailoverStatus.class));
+    }
 
     String name() {
-        return resource.at("/metadata/name").asText();
+        return object.name();
     }
 
     String namespace() {
-        return resource.at("/metadata/namespace").asText();
+        return object.namespace();
     }
 
     GroupName group() {
         return new GroupName(
-                resource.at("/spec/protectionGroupNamespace")
-                        .asText(origin().length == 3 ? origin()[1] : namespace()),
-                resource.at("/spec/protectionGroup").asText());
+                Objects.requireNonNullElse(
+                        object.spec().protectionGroupNamespace(),
+                        origin().length == 3 ? origin()[1] : namespace()),
+                object.spec().protectionGroup());
     }
 
     /** An ID shared by a request and the control plane's copy of it. */
@@ -28,29 +36,29 @@ record OpenFailover(Site site, JsonNode resource) {
     }
 
     private String[] origin() {
-        return resource.at("/metadata/annotations").path(ApiGroups.ORIGIN).asText().split("/", 3);
+        return object.json()
+                .at("/metadata/annotations")
+                .path(ApiGroups.ORIGIN)
+                .asText()
+                .split("/", 3);
     }
 
     boolean isDryRun() {
-        return resource.at("/spec/dryRun").asBoolean();
+        return Boolean.TRUE.equals(object.spec().dryRun());
     }
 
     /** True if it repairs replication instead of failing VMs over. */
     boolean isRepair() {
-        return resource.path("spec").has("reprotect");
+        return object.spec().reprotect() != null;
     }
 
     boolean isEmergency() {
-        return resource.at("/spec/failoverType").asText().equals("emergency");
+        return "emergency".equals(object.spec().failoverType());
     }
 
     /** The name of the target cluster; empty until the control plane has accepted the request. */
     Optional<String> target() {
-        return Optional.ofNullable(resource.at("/status/targetCluster").asText(null));
-    }
-
-    String message() {
-        return resource.at("/status/message").asText("");
+        return Optional.ofNullable(object.status().targetCluster());
     }
 
     FailoverLocation location() {

@@ -35,9 +35,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
         scope = ScopeType.INHERIT)
 public final class Pgctl implements Callable<Integer> {
 
-    /** The command was refused or failed, and nothing was changed. */
-    static final int FAILED = 1;
-
     static final String VERSION = "pgctl " + Release.VERSION;
 
     /** The commands in help page order. Each is created on demand to keep startup fast. */
@@ -122,7 +119,7 @@ public final class Pgctl implements Callable<Integer> {
     private static int failed(PrintWriter errors, String sentence) {
         errors.println("pgctl: " + Printable.message(sentence));
         errors.flush();
-        return FAILED;
+        return ExitCodes.FAILED;
     }
 
     /** Prints the error and points to the help page. The full usage text would bury the error. */

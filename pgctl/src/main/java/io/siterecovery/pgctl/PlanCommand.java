@@ -1,7 +1,13 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.Condition;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
+import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ReportDocument;
 import io.siterecovery.model.ReportPage;
@@ -9,14 +15,15 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.RunReport;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
-import io.siterecovery.pgctl.plan.Timeline;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -69,15 +76,17 @@ final class PlanCommand implements Callable<Integer> {
                         "P95",
                         "MEETS OBJECTIVE");
         for (JsonNode plan : options.list(ResourceKind.RECOVERY_PLAN, "")) {
+            RecoveryPlanStatus status = LenientRecords.status(plan, RecoveryPlanStatus.class);
+            RecoveryPlanStatus.Forecast forecast = status.forecast();
             plans.row(
                     plan.at("/metadata/name").asText(),
                     PlanOptions.deploymentOf(plan),
-                    condition(plan, "Ready"),
-                    plan.at("/status/groupCount").asText("-"),
-                    seconds(plan.at("/spec/rtoSeconds")),
-                    seconds(plan.at("/status/forecast/p50Seconds")),
-                    seconds(plan.at("/status/forecast/p95Seconds")),
-                    condition(plan, "MeetsObjective"));
+                    condition(status, "Ready"),
+                    Objects.toString(status.groupCount(), "-"),
+                    seconds(LenientRecords.spec(plan, RecoveryPlanSpec.class).rtoSeconds()),
+                    forecast == null ? "-" : seconds(forecast.p50Seconds()),
+                    forecast == null ? "-" : seconds(forecast.p95Seconds()),
+                    condition(status, "MeetsObjective"));
         }
         (plans.empty() ? List.of("No recovery plans found.") : plans.lines())
                 .forEach(terminal::println);
@@ -89,16 +98,7 @@ final class PlanCommand implements Callable<Integer> {
                                         run -> run.at("/metadata/creationTimestamp").asText())
                                 .reversed())
                 .limit(MAX_LISTED_RUNS)
-                .forEach(
-                        run ->
-                                runs.row(
-                                        run.at("/metadata/name").asText(),
-                                        PlanOptions.deploymentOf(run),
-                                        run.at("/spec/type").asText(),
-                                        run.at("/status/targetCluster").asText("-"),
-                                        run.at("/status/phase").asText("-"),
-                                        run.at("/status/result").asText("-"),
-                                        seconds(run.at("/status/rtoSeconds"))));
+                .forEach(run -> addRow(runs, run));
         if (!runs.empty()) {
             terminal.println("");
             runs.lines().forEach(terminal::println);
@@ -106,17 +106,30 @@ final class PlanCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static String condition(JsonNode plan, String type) {
-        return plan.at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("type").asText().equals(type))
-                .map(condition -> condition.path("status").asText())
+    private static void addRow(Table runs, JsonNode run) {
+        RecoveryRunStatus status = LenientRecords.status(run, RecoveryRunStatus.class);
+        runs.row(
+                run.at("/metadata/name").asText(),
+                PlanOptions.deploymentOf(run),
+                Objects.requireNonNullElse(
+                        LenientRecords.spec(run, RecoveryRunSpec.class).type(), ""),
+                Objects.requireNonNullElse(status.targetCluster(), "-"),
+                // The enums would hide a value that a newer version has added.
+                run.at("/status/phase").asText("-"),
+                run.at("/status/result").asText("-"),
+                seconds(status.rtoSeconds()));
+    }
+
+    private static String condition(RecoveryPlanStatus plan, String type) {
+        return orEmpty(plan.conditions()).stream()
+                .filter(condition -> condition.type().equals(type))
+                .map(Condition::status)
                 .findFirst()
                 .orElse("-");
     }
 
-    private static String seconds(JsonNode number) {
-        return number.isNumber() ? Timeline.duration(number.asLong()) : "-";
+    private static String seconds(@Nullable Number number) {
+        return number == null ? "-" : ReportPage.duration(number.longValue());
     }
 
     @Command(
@@ -184,7 +197,7 @@ final class PlanCommand implements Callable<Integer> {
                     "Run %s has committed and cannot be rolled back. Groups that it has stopped will start on %s, without hooks or approvals. Groups that it has not reached will not be recovered."
                             .formatted(name, status.targetCluster()));
             if (!PlanRunCommand.confirmed(terminal, "Cancel the run?", "--yes")) {
-                return Pgctl.FAILED;
+                return ExitCodes.FAILED;
             }
         }
         Requests.set(run.api(), run.path(), "cancel");
@@ -192,7 +205,7 @@ final class PlanCommand implements Callable<Integer> {
         boolean tooLate = ended.status().failure() == null;
         if (tooLate || ended.status().result() == RecoveryRunStatus.Result.PARTIAL) {
             terminal.failure((tooLate ? "Too late to cancel: " : "") + ended.status().message());
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         terminal.success(String.valueOf(ended.status().message()));
         return 0;
@@ -212,8 +225,12 @@ final class PlanCommand implements Callable<Integer> {
             return 0;
         }
         Requests.set(run.api(), run.path(), "release");
-        try (StatusLine line = new StatusLine(terminal, "releasing the suspended VMs")) {
-            if (run.until(now -> now.status().releasedAt() != null, line::update, RELEASE_TIMEOUT)
+        try (ProgressPrinter printer =
+                new ProgressPrinter(terminal, "releasing the suspended VMs")) {
+            if (run.until(
+                            now -> now.status().releasedAt() != null,
+                            printer::update,
+                            RELEASE_TIMEOUT)
                     .isEmpty()) {
                 throw new Failure(
                         Failure.Kind.UNREACHABLE,

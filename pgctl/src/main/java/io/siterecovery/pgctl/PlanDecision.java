@@ -11,11 +11,13 @@ import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +75,7 @@ final class PlanDecision {
                         ResourceJson.write(spec)));
         Terminal terminal = options.clusters.terminal();
         Optional<JsonNode> answered;
-        try (StatusLine line = new StatusLine(terminal, "waiting for the control plane")) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
             answered =
                     new ObjectWatch(
                                     run.api(),
@@ -81,8 +83,8 @@ final class PlanDecision {
                                     run.namespace(),
                                     decision)
                             .until(
-                                    found -> found.path("status").has("state"),
-                                    line::update,
+                                    found -> status(found).state() != null,
+                                    printer::update,
                                     TIMEOUT);
         }
         if (answered.isEmpty()) {
@@ -91,11 +93,12 @@ final class PlanDecision {
                             .formatted(decision));
             return Outcome.TIMED_OUT.code();
         }
-        JsonNode status = answered.get().path("status");
-        if (!status.path("state").asText().equals(RecoveryDecisionStatus.ACCEPTED)) {
+        RecoveryDecisionStatus status = status(answered.get());
+        if (!RecoveryDecisionStatus.ACCEPTED.equals(status.state())) {
             throw new Failure(
                     Failure.Kind.REFUSED,
-                    "the run ignored the decision: " + status.path("message").asText());
+                    "the run ignored the decision: "
+                            + Objects.requireNonNullElse(status.message(), ""));
         }
         terminal.success("%s accepted for step %s".formatted(action, waiting.name()));
         terminal.println("  Watch the run:  " + run.command(options.clusters, "watch", ""));
@@ -116,5 +119,9 @@ final class PlanDecision {
                                 .formatted(name, run.command(options.clusters, "watch", ""))
                         : "run %s is waiting for %s. Select one with --step"
                                 .formatted(name, UserText.names(waiting, Step::name)));
+    }
+
+    private static RecoveryDecisionStatus status(JsonNode decision) {
+        return LenientRecords.status(decision, RecoveryDecisionStatus.class);
     }
 }

@@ -1,7 +1,7 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.model.UserText.count;
 import static io.siterecovery.model.UserText.names;
-import static io.siterecovery.pgctl.StatusCommand.count;
 
 import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.DataLossText;

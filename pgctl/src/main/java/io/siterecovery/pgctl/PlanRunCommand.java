@@ -1,7 +1,11 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.output.Terminal;
@@ -53,7 +57,7 @@ final class PlanRunCommand implements Callable<Integer> {
         if (!dryRun && !acceptLoss && (emergency || !yes)) {
             Optional<String> lost = emergency ? run.lostSite(plan, target) : Optional.empty();
             if (!confirmed(plan, target, lost)) {
-                return Pgctl.FAILED;
+                return ExitCodes.FAILED;
             }
             force |= lost.isPresent();
         }
@@ -81,9 +85,8 @@ final class PlanRunCommand implements Callable<Integer> {
                                 PlanOptions.deploymentOf(plan),
                                 target));
         List<String> stages =
-                plan.at("/spec/stages")
-                        .valueStream()
-                        .map(stage -> stage.path("name").asText())
+                LenientRecords.spec(plan, RecoveryPlanSpec.class).stages().stream()
+                        .map(RecoveryPlanSpec.Stage::name)
                         .toList();
         terminal.sentence(
                 "  ",
@@ -92,7 +95,8 @@ final class PlanRunCommand implements Callable<Integer> {
                                 ? "Writes that have not been replicated will be lost. The stages start in this order: "
                                 : "All groups will be stopped. The stages then start in this order: ")
                         + String.join(", ", stages));
-        plan.at("/status/warnings").forEach(warning -> terminal.warning(warning.asText()));
+        orEmpty(LenientRecords.status(plan, RecoveryPlanStatus.class).warnings())
+                .forEach(terminal::warning);
         if (!force && lost.isEmpty()) {
             return confirmed(terminal, "Run the plan?", emergency ? "--accept-loss" : "--yes");
         }

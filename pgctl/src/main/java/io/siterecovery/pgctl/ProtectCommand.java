@@ -3,13 +3,16 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.Site.Role;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +29,6 @@ import picocli.CommandLine.Parameters;
             "For VMs on LINSTOR volumes, skip this step and run pgctl create protectiongroup."
         })
 final class ProtectCommand implements Callable<Integer> {
-
-    static final String MODEL = "drbd-operator";
 
     @Parameters(index = "0", paramLabel = "VM", description = "Name of the VM.")
     private String vm = "";
@@ -79,29 +80,28 @@ final class ProtectCommand implements Callable<Integer> {
                     "  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
             return 0;
         }
-        Optional<JsonNode> end =
-                new PhaseProgress(terminal, ProtectCommand::isFinished)
-                        .follow(
-                                api,
-                                ResourceKind.PROTECTION_REQUEST,
-                                zone.namespace(),
-                                name,
-                                timeout);
+        Optional<ProtectionRequestStatus> end;
+        try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
+            end =
+                    new ObjectWatch(api, ResourceKind.PROTECTION_REQUEST, zone.namespace(), name)
+                            .follow(printer, timeout, observed -> show(printer, status(observed)))
+                            .map(ProtectCommand::status);
+        }
         if (end.isEmpty()) {
             terminal.failure("Timed out waiting, but the protection request continues");
             terminal.println(
                     "  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
             return Outcome.TIMED_OUT.code();
         }
-        String message = end.get().path("message").asText();
-        if (end.get().path("phase").asText().equals("Failed")) {
+        String message = Objects.requireNonNullElse(end.get().message(), "");
+        if ("Failed".equals(end.get().phase())) {
             terminal.failure(message);
             terminal.println(
                     "  Delete the request:  "
                             + clusters.kubectl(api.name())
                             + " delete"
                             + resource);
-            return Pgctl.FAILED;
+            return ExitCodes.FAILED;
         }
         terminal.success(message);
         terminal.println(
@@ -112,7 +112,7 @@ final class ProtectCommand implements Callable<Integer> {
     /** The deployment that the VM's namespace belongs to. */
     private Zone zone(ApiServer api, String namespace) {
         Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, api, namespace);
-        if (zone.filter(found -> found.storageModel().equals(MODEL)).isPresent()) {
+        if (zone.filter(Zone::usesOperator).isPresent()) {
             return zone.get();
         }
         throw new Failure(
@@ -144,7 +144,14 @@ final class ProtectCommand implements Callable<Integer> {
                 .put("sourceCluster", zone.primary());
     }
 
-    private static boolean isFinished(JsonNode status) {
-        return List.of("Protected", "Failed").contains(status.path("phase").asText());
+    /** Returns whether the request has finished. */
+    private static boolean show(ProgressPrinter printer, ProtectionRequestStatus status) {
+        boolean finished = "Protected".equals(status.phase()) || "Failed".equals(status.phase());
+        printer.phase(finished ? null : status.phase(), status.message());
+        return finished;
+    }
+
+    private static ProtectionRequestStatus status(JsonNode request) {
+        return LenientRecords.status(request, ProtectionRequestStatus.class);
     }
 }

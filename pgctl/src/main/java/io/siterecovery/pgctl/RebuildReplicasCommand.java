@@ -1,15 +1,20 @@
 package io.siterecovery.pgctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
+import io.siterecovery.model.ManualCommand;
+import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient;
-import io.siterecovery.pgctl.failover.FailoverWatch;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -30,7 +35,6 @@ import picocli.CommandLine.Parameters;
         })
 final class RebuildReplicasCommand implements Callable<Integer> {
 
-    static final String REBUILT = "ReplicasRebuilt";
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
@@ -83,7 +87,7 @@ final class RebuildReplicasCommand implements Callable<Integer> {
                 groups.stream()
                         .filter(
                                 group ->
-                                        group.reason(REBUILT)
+                                        group.reason(Group.REBUILT)
                                                 .matches("AgentsMissing|NoSourceReplica"))
                         .toList();
         blocked.forEach(
@@ -91,8 +95,9 @@ final class RebuildReplicasCommand implements Callable<Integer> {
                         clusters.terminal()
                                 .failure(
                                         "%s is not rebuilt. Run: pgctl explain %s"
-                                                .formatted(group.id(), group.reason(REBUILT))));
-        return succeeded && blocked.isEmpty() ? 0 : Pgctl.FAILED;
+                                                .formatted(
+                                                        group.id(), group.reason(Group.REBUILT))));
+        return succeeded && blocked.isEmpty() ? 0 : ExitCodes.FAILED;
     }
 
     private Zone zone() {
@@ -118,21 +123,16 @@ final class RebuildReplicasCommand implements Callable<Integer> {
                         group ->
                                 zone.covers(group.namespace())
                                         && group.isActiveHere()
-                                        && group.isFalse(REBUILT))
+                                        && group.isFalse(Group.REBUILT))
                 .toList();
     }
 
     private static Stream<String> commands(Group group) {
-        return group.resource()
-                .at("/status/findings")
-                .valueStream()
-                .filter(finding -> finding.path("reason").asText().equals(REBUILT))
-                .flatMap(
-                        finding ->
-                                finding
-                                        .at("/action/commands")
-                                        .findValuesAsText("command")
-                                        .stream());
+        return group.findings().stream()
+                .filter(finding -> finding.reason().equals(Group.REBUILT))
+                .flatMap(finding -> Stream.ofNullable(finding.action()))
+                .flatMap(action -> orEmpty(action.commands()).stream())
+                .map(ManualCommand::command);
     }
 
     private boolean rebuild(Zone zone, List<String> commands) {
@@ -156,17 +156,21 @@ final class RebuildReplicasCommand implements Callable<Integer> {
     }
 
     private LinstorClient linstor(Zone zone) {
-        JsonNode where = zone.resource().at("/spec/linstor");
-        return where.hasNonNull("url")
+        Optional<LinstorService> service = Optional.ofNullable(zone.spec().linstor());
+        Optional<String> url = service.map(LinstorService::url);
+        return url.isPresent()
                 ? LinstorClient.at(
-                        where.path("url").asText(),
+                        url.get(),
                         api("quorum")
                                 .find(
                                         ApiServer.path(
                                                 ResourceKind.SECRET,
                                                 zone.namespace(),
                                                 LinstorClient.SECRET)))
-                : LinstorClient.through(site(zone, where.path("cluster").asText("quorum")), where);
+                : LinstorClient.through(
+                        site(zone, service.map(LinstorService::cluster).orElse("quorum")),
+                        service.map(LinstorService::namespace).orElse("piraeus-datastore"),
+                        service.map(LinstorService::service).orElse("linstor-controller:3370"));
     }
 
     private void print(RebuildPlan plan) {
@@ -178,8 +182,8 @@ final class RebuildReplicasCommand implements Callable<Integer> {
                                         "Remove the lost node %s, with %s of all deployments"
                                                 .formatted(
                                                         node,
-                                                        StatusCommand.count(
-                                                                (int) plan.replicasOn(node),
+                                                        UserText.count(
+                                                                plan.replicasOn(node),
                                                                 "replica"))));
         plan.creations()
                 .forEach(
@@ -231,13 +235,14 @@ final class RebuildReplicasCommand implements Callable<Integer> {
 
     /** A new node with the name of an old one can register only after that one was removed. */
     private Map<String, Set<String>> awaitPools(RebuildPlan plan, LinstorClient linstor) {
-        long began = System.nanoTime();
-        try (StatusLine _ =
-                new StatusLine(clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
+
+        try (ProgressPrinter printer =
+                new ProgressPrinter(
+                        clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
             while (true) {
                 Map<String, Set<String>> pools = linstor.onlinePools();
                 if (plan.creations().stream().allMatch(one -> one.isPossible(pools))
-                        || FailoverWatch.secondsSince(began) >= timeout) {
+                        || printer.elapsed().toSeconds() >= timeout) {
                     return pools;
                 }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());

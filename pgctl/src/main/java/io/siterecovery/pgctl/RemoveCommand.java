@@ -67,8 +67,7 @@ final class RemoveCommand implements Callable<Integer> {
             return options.unconfirmed();
         }
         targets.forEach(target -> target.edit(spec -> remove(spec, vms, group.name())));
-        terminal.success(
-                StatusCommand.count(vms.size(), "VM") + " removed from group " + group.name());
+        terminal.success(UserText.count(vms.size(), "VM") + " removed from group " + group.name());
         if (!group.failures().isEmpty()) {
             terminal.println("  The cleanup starts when all clusters are reachable again.");
         }
@@ -77,8 +76,11 @@ final class RemoveCommand implements Callable<Integer> {
 
     /** The group's selector would add such a VM again at once. */
     private static void refuseSelected(StoredGroup at, List<String> vms) {
-        JsonNode selector = at.group().resource().at("/spec/selector");
-        for (String name : selector.isObject() && at.isWithItsVms() ? vms : List.<String>of()) {
+        VmSelector selector = at.group().spec().selector();
+        if (selector == null || !at.isWithItsVms()) {
+            return;
+        }
+        for (String name : vms) {
             boolean isSelected =
                     at.site()
                             .api()
@@ -87,7 +89,7 @@ final class RemoveCommand implements Callable<Integer> {
                                             ResourceKind.VIRTUAL_MACHINE,
                                             at.group().namespace(),
                                             name))
-                            .filter(vm -> VmSelector.matches(selector, vm.at("/metadata/labels")))
+                            .filter(vm -> selector.matches(vm.at("/metadata/labels")))
                             .filter(
                                     vm ->
                                             !vm.at("/metadata/annotations")

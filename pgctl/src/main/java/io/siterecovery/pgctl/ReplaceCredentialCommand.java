@@ -102,7 +102,7 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
                                 quorum,
                                 ResourceKind.PROTECTION_ZONE,
                                 zone.namespace(),
-                                zone.resource().at("/metadata/name").asText())
+                                zone.object().name())
                         .until(
                                 now -> new Zone(now).failing(rejection).isEmpty(),
                                 _ -> {},
@@ -119,7 +119,7 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
                             "The kubeconfig was saved, but %s still rejects the control plane's credential. For details, run: pgctl deployment preflight %s"
                                     .formatted(site, name));
         }
-        return accepted ? 0 : Pgctl.FAILED;
+        return accepted ? 0 : ExitCodes.FAILED;
     }
 
     /**
@@ -137,8 +137,7 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
                                                         + cluster
                                                         + ". Register one with pgctl config add-cluster, or use --file"))
                         .api();
-        String expected =
-                zone.resource().path("spec").path(role.value()).path("clusterId").asText();
+        String expected = zone.clusterId(role);
         String uid =
                 api.get(ApiServer.path(ResourceKind.NAMESPACE, null, "kube-system"))
                         .at("/metadata/uid")

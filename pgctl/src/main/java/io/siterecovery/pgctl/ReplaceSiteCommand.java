@@ -80,7 +80,7 @@ final class ReplaceSiteCommand implements Callable<Integer> {
                 if (!terminal.interactive()) {
                     terminal.confirmationRequired("--yes");
                 }
-                return Pgctl.FAILED;
+                return ExitCodes.FAILED;
             }
         }
         report(terminal, site, send(request));

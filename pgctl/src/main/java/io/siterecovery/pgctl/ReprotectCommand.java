@@ -8,6 +8,7 @@ import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.Comparator;
@@ -103,7 +104,7 @@ final class ReprotectCommand implements Callable<Integer> {
         FailoverLocation location = FailoverLocation.of(site, group);
         String failover =
                 location.create(
-                        FailoverLocation.generateName(id.name(), "reprotect"),
+                        Requests.generateName(id.name(), "reprotect"),
                         new FailoverSpec(
                                 id.name(),
                                 null,
@@ -124,19 +125,13 @@ final class ReprotectCommand implements Callable<Integer> {
         return clusters.workloads().stream()
                 .flatMap(
                         site -> Groups.find(site, id).map(group -> Map.entry(site, group)).stream())
-                .max(
-                        Comparator.comparingLong(
-                                observed ->
-                                        observed.getValue()
-                                                .resource()
-                                                .at("/status/ownershipEpoch")
-                                                .asLong()))
+                .max(Comparator.comparingLong(observed -> observed.getValue().epoch()))
                 .map(Map.Entry::getKey)
                 .orElseThrow(
                         () ->
                                 new Failure(
                                         Failure.Kind.NOT_FOUND,
-                                        FailoverLocation.notFoundMessage(clusters, id)));
+                                        Groups.notFoundMessage(clusters, id)));
     }
 
     private static Map<String, DivergedData> diverged(Group group) {
@@ -201,10 +196,10 @@ final class ReprotectCommand implements Callable<Integer> {
 
     private int follow(Terminal terminal, FailoverLocation location, String failover) {
         Optional<FailoverStatus> end;
-        try (StatusLine line = new StatusLine(terminal, "repairing the replicas")) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "repairing the replicas")) {
             end =
                     location.watch(failover)
-                            .untilEnd(_ -> {}, line::update, Duration.ofSeconds(timeout));
+                            .untilEnd(_ -> {}, printer::update, Duration.ofSeconds(timeout));
         }
         if (end.isEmpty()) {
             terminal.failure(

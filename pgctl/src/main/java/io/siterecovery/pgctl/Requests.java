@@ -7,7 +7,11 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** Creates and edits the resources that request an operation in the user's name. */
@@ -15,6 +19,9 @@ final class Requests {
 
     /** The control plane may update a request concurrently, so conflicts are retried. */
     private static final int MAX_ATTEMPTS = 10;
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The user's timeouts, as annotations. */
     static Map<String, String> timeouts(Settings settings) {
@@ -80,6 +87,11 @@ final class Requests {
                 }
             }
         }
+    }
+
+    /** Generates a resource name from the group, the operation and the current time. */
+    static String generateName(String group, String what) {
+        return group + "-" + what + "-" + TIME.format(Instant.now());
     }
 
     private Requests() {}

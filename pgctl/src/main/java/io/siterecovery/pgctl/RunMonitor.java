@@ -2,23 +2,18 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
-import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.plan.RunAdvice;
 import io.siterecovery.pgctl.plan.Timeline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -39,41 +34,36 @@ final class RunMonitor {
     private @Nullable Integer timeout;
 
     private @Nullable StoredRun last;
-    private List<String> advised = List.of();
 
     /** Returns the exit code. */
     int follow(StoredRun run, Connection clusters) {
         Terminal terminal = clusters.terminal();
         String resume = "  Watch it:  " + run.command(clusters, "watch", "");
-        Thread onInterrupt =
-                new Thread(
-                        () -> {
-                            terminal.warning("Interrupted, but the run continues");
-                            terminal.println(resume);
-                        });
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        Timeline timeline = new Timeline(terminal, run.name(), run.spec());
-        try (StatusLine line = new StatusLine(terminal, "waiting for the control plane");
-                CommandPrompt prompt = new CommandPrompt(terminal)) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
+            printer.onInterrupt(
+                    () -> {
+                        terminal.warning("Interrupted, but the run continues");
+                        terminal.println(resume);
+                    });
+            Timeline timeline = new Timeline(printer, run.name(), run.spec());
+            CommandPrompt prompt = new CommandPrompt(printer);
             run.until(
                     now -> {
-                        if (last == null) {
-                            promptForCommands(now, terminal, prompt);
+                        if (last == null && !now.hasEnded()) {
+                            prompt.watch(now, failover -> isPartOf(now, failover));
                         }
                         last = now;
                         RecoveryRunStatus status = now.status();
                         timeline.accept(status, Instant.now());
-                        advise(now, clusters);
-                        line.update(Timeline.activity(status));
+                        advise(printer, now, clusters);
+                        printer.update(Timeline.activity(status));
                         return now.hasEnded() || (status.phase() == Phase.WAITING && !follows);
                     },
-                    line::update,
+                    printer::update,
                     timeout == null ? null : Duration.ofSeconds(timeout));
         } catch (Failure e) {
             terminal.failure("Stopped watching the run: " + e.sentence());
             return Outcome.TIMED_OUT.code();
-        } finally {
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
         StoredRun now = Objects.requireNonNullElse(last, run);
         Outcome outcome = RunAdvice.outcome(now.spec(), now.status());
@@ -90,33 +80,32 @@ final class RunMonitor {
     /** Prints each thing that the run waits for, since a guest can take minutes to stop. */
     static StoredRun awaitCancellation(StoredRun run, Terminal terminal) {
         terminal.step("Cancelling run " + run.name());
-        Set<String> printed = new HashSet<>();
-        try (StatusLine line = new StatusLine(terminal, "cancelling")) {
+
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "cancelling")) {
             return run.until(
                             now -> {
                                 String activity = Timeline.activity(now.status());
                                 if (!now.hasEnded()
                                         && now.status().failure() != null
-                                        && printed.add(activity)) {
+                                        && printer.isNew(activity)) {
                                     terminal.println("  " + activity);
                                 }
                                 return now.hasEnded();
                             },
-                            line::update,
+                            printer::update,
                             null)
                     .orElseThrow();
         }
     }
 
-    private void advise(StoredRun run, Connection clusters) {
+    private static void advise(ProgressPrinter printer, StoredRun run, Connection clusters) {
         List<String> advice =
                 RunAdvice.answers(
                         run.status(), (verb, options) -> run.command(clusters, verb, options));
-        if (!advice.isEmpty() && !advice.equals(advised)) {
+        if (printer.hasChanged("advice", advice) && !advice.isEmpty()) {
             clusters.terminal().warning(run.status().described());
             advice.forEach(command -> clusters.terminal().println("  " + command));
         }
-        advised = advice;
     }
 
     private static void ended(StoredRun run, Outcome outcome, Connection clusters) {
@@ -140,41 +129,10 @@ final class RunMonitor {
         }
     }
 
-    /**
-     * With {@code drbdActions: Manual}, only the run's Failovers say which commands they wait for.
-     */
-    private static void promptForCommands(StoredRun run, Terminal terminal, CommandPrompt prompt) {
-        if (run.hasEnded()) {
-            return;
-        }
-        Consumer<JsonNode> ofRun =
-                failover -> {
-                    if (failover.at("/metadata/annotations")
-                            .path(ApiGroups.RUN_UID)
-                            .asText()
-                            .equals(run.uid())) {
-                        ResourceJson.status(failover, FailoverStatus.class)
-                                .ifPresent(prompt::accept);
-                    }
-                };
-        Thread.ofPlatform()
-                .daemon()
-                .start(
-                        () -> {
-                            try {
-                                new ChangeFeed(
-                                                terminal,
-                                                run.api(),
-                                                ResourceKind.FAILOVER,
-                                                run.namespace(),
-                                                null)
-                                        .withExisting()
-                                        .forEach(ofRun);
-                            } catch (Failure e) {
-                                terminal.warning(
-                                        "Manual DRBD commands cannot be shown here: "
-                                                + e.sentence());
-                            }
-                        });
+    private static boolean isPartOf(StoredRun run, JsonNode failover) {
+        return failover.at("/metadata/annotations")
+                .path(ApiGroups.RUN_UID)
+                .asText()
+                .equals(run.uid());
     }
 }

@@ -1,10 +1,10 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.pgctl.GroupResult.State;
-import io.siterecovery.pgctl.failover.FailoverWatch;
 import io.siterecovery.pgctl.failover.Outcome;
-import io.siterecovery.pgctl.failover.Progress;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,30 +17,28 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SiteDisplay implements AutoCloseable {
 
     final FailoverOptions options;
-    final StatusLine line;
+    final ProgressPrinter printer;
     final CommandPrompt prompt;
     private final Terminal terminal;
     private final int groups;
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
-    private final long began = System.nanoTime();
 
     SiteDisplay(FailoverOptions options, int groups) {
         this.options = options;
         this.groups = groups;
         this.terminal = options.clusters.terminal();
-        this.line = new StatusLine(terminal, "0 of %d groups finished".formatted(groups));
-        this.prompt = new CommandPrompt(terminal);
+        this.printer = new ProgressPrinter(terminal, "0 of %d groups finished".formatted(groups));
+        this.prompt = new CommandPrompt(printer);
     }
 
     @Override
     public void close() {
-        line.close();
-        prompt.close();
+        printer.close();
     }
 
     void groupEnded(Group group) {
         ended.add(group.id());
-        line.update("%d of %d groups finished".formatted(ended.size(), groups));
+        printer.update("%d of %d groups finished".formatted(ended.size(), groups));
     }
 
     /** Reports a Failover that has ended. */
@@ -58,9 +56,9 @@ final class SiteDisplay implements AutoCloseable {
         }
         String details =
                 " ("
-                        + FailoverWatch.secondsSince(began)
+                        + printer.elapsed().toSeconds()
                         + " s)"
-                        + (end.dataLoss() == null ? "" : ". " + Progress.dataLoss(end));
+                        + (end.dataLoss() == null ? "" : ". " + DataLossText.sentence(end));
         if (result.isComplete()) {
             terminal.success(
                     group
@@ -93,7 +91,7 @@ final class SiteDisplay implements AutoCloseable {
 
     Optional<Duration> timeLeft() {
         return Optional.ofNullable(options.timeout)
-                .map(seconds -> Duration.ofSeconds(seconds).minusNanos(System.nanoTime() - began));
+                .map(seconds -> Duration.ofSeconds(seconds).minus(printer.elapsed()));
     }
 
     boolean isTimeUp() {

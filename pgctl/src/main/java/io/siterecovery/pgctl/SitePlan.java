@@ -1,6 +1,6 @@
 package io.siterecovery.pgctl;
 
-import static io.siterecovery.pgctl.StatusCommand.count;
+import static io.siterecovery.model.UserText.count;
 
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.failover.VmPlan;
@@ -74,15 +74,9 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
             terminal.failure(vms(Kind.BLOCKED) + " cannot be " + done() + ":");
             causes(terminal, Kind.BLOCKED);
         }
-        groups.forEach(plan -> warn(terminal, plan.group().namespace(), plan.vms()));
+        groups.forEach(
+                plan -> FailoverSummary.warn(terminal, plan.group().namespace(), plan.vms()));
         plans.print(terminal);
-    }
-
-    /** Warnings are never truncated, because each concerns a VM that is about to start. */
-    static void warn(Terminal terminal, String namespace, List<VmPlan> vms) {
-        vms.stream()
-                .filter(vm -> !vm.warning().isEmpty())
-                .forEach(vm -> terminal.warning(namespace + "/" + vm.name() + " " + vm.warning()));
     }
 
     private Table table() {

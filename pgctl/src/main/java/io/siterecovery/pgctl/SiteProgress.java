@@ -40,7 +40,7 @@ final class SiteProgress {
         }
 
         static Results of(List<Callable<Results>> tasks) {
-            List<Results> all = ClusterSurvey.inParallel(tasks);
+            List<Results> all = Parallel.run(tasks);
             return new Results(
                     all.stream().flatMap(one -> one.groups().stream()).toList(),
                     all.stream().flatMap(one -> one.answers().stream()).toList());
@@ -227,7 +227,7 @@ final class SiteProgress {
     /** A request that fails now must not end the watches of the other groups. */
     private Results startLater(List<GroupPlan> plans, Results finished) {
         List<Callable<Results>> tasks = new ArrayList<>(List.of(() -> finished));
-        plans.forEach(plan -> SitePlan.warn(terminal, plan.group().namespace(), plan.vms()));
+        plans.forEach(plan -> FailoverSummary.warn(terminal, plan.group().namespace(), plan.vms()));
         try {
             tasks.addAll(start(plans));
         } catch (Failure e) {
@@ -240,7 +240,7 @@ final class SiteProgress {
         List<GroupPlan> ready = new ArrayList<>();
         List<GroupResult> others = new ArrayList<>();
         List<GroupPlan> checked =
-                ClusterSurvey.inParallel(
+                Parallel.run(
                         unit.stream()
                                 .<Callable<GroupPlan>>map(
                                         plan ->
@@ -276,7 +276,7 @@ final class SiteProgress {
         GroupPlan plan = waiting;
         try {
             for (int round = 0; round < MAX_RESYNCS; round++) {
-                new ResyncWait(site, group, display::timeLeft, display.line::update).await();
+                new ResyncWait(site, group, display::timeLeft, display.printer::update).await();
                 plan = planner.check(group).orElse(plan);
                 if (!plan.reason().equals("Reprotecting") || display.isTimeUp()) {
                     break;

@@ -115,8 +115,7 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
                             .put("force", Objects.requireNonNull(requests.get(group)).force());
             planName(group).ifPresent(plan -> entry.put("plan", plan));
         }
-        String name =
-                "%s-%.4s".formatted(FailoverLocation.generateName("site", type), UUID.randomUUID());
+        String name = "%s-%.4s".formatted(Requests.generateName("site", type), UUID.randomUUID());
         Home home = batch.home();
         Terminal terminal = options.clusters.terminal();
         try {

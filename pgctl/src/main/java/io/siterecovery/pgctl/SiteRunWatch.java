@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
@@ -16,14 +17,11 @@ import io.siterecovery.pgctl.plan.RunAdvice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Shows one run of a command with {@code --all}: a site recovery, or an open run that the command
@@ -39,10 +37,6 @@ final class SiteRunWatch {
     private final Terminal terminal;
     private final Map<String, GroupPlan> groups = new LinkedHashMap<>();
     private final Map<String, GroupResult> results = new HashMap<>();
-    private final Set<List<Object>> shown = new HashSet<>();
-
-    /** The latest message of each plan's step. Its run is read again when that changes. */
-    private final Map<String, String> planMessages = new HashMap<>();
 
     /** The first command that answers each waiting run. */
     private final Map<String, String> answers = new LinkedHashMap<>();
@@ -60,14 +54,14 @@ final class SiteRunWatch {
     SiteProgress.Results follow() {
         boolean waits = !display.options.noWait;
         if (waits) {
-            promptForCommands();
+            display.prompt.watch(run, this::isOpenFailoverOfGroups);
         }
         Outcome unfinished = waits ? Outcome.TIMED_OUT : Outcome.SUCCEEDED;
         try {
             boolean stopped =
                     run.until(
                                     now -> show(now) || (!waits && hasStarted(now)),
-                                    display.line::update,
+                                    display.printer::update,
                                     waits ? display.timeLeft().orElse(null) : START_TIMEOUT)
                             .isPresent();
             if (stopped && waits && !run.hasEnded()) {
@@ -134,9 +128,10 @@ final class SiteRunWatch {
     private void showSiteRecovery(StoredRun site) {
         for (Step step : site.steps()) {
             String message = String.valueOf(step.message());
+            // The run of a plan is read again only when the message of its step changes.
             if (step.isGroup()
                     || step.child() == null
-                    || message.equals(planMessages.get(step.name()))) {
+                    || !display.printer.hasChanged(List.of(this, step.name()), message)) {
                 continue;
             }
             Optional<StoredRun> child =
@@ -148,7 +143,7 @@ final class SiteRunWatch {
                                                     ResourceKind.RECOVERY_RUN,
                                                     String.valueOf(step.child())))
                             .map(found -> new StoredRun(site.api(), found));
-            planMessages.put(step.name(), message);
+
             if (child.isPresent()) {
                 showPlan(child.get());
             } else if (step.seconds() != null) {
@@ -251,36 +246,13 @@ final class SiteRunWatch {
     }
 
     private boolean isNew(Object... what) {
-        return shown.add(List.of(what));
+        // Other watches share the printer, and their steps may have the same names.
+        return display.printer.isNew(List.of(this, List.of(what)));
     }
 
-    /** With {@code drbdActions: Manual}, only the Failovers say which commands they wait for. */
-    private void promptForCommands() {
-        ChangeFeed feed =
-                new ChangeFeed(terminal, run.api(), ResourceKind.FAILOVER, run.namespace(), null)
-                        .withExisting();
-        Consumer<JsonNode> prompt =
-                failover -> {
-                    String group =
-                            failover.at("/spec/protectionGroupNamespace").asText()
-                                    + "/"
-                                    + failover.at("/spec/protectionGroup").asText();
-                    if (groups.containsKey(group) && !failover.path("status").has("state")) {
-                        ResourceJson.status(failover, FailoverStatus.class)
-                                .ifPresent(display.prompt::accept);
-                    }
-                };
-        Thread.ofPlatform()
-                .daemon()
-                .start(
-                        () -> {
-                            try {
-                                feed.forEach(prompt);
-                            } catch (Failure e) {
-                                terminal.warning(
-                                        "Manual DRBD commands cannot be shown here: "
-                                                + e.sentence());
-                            }
-                        });
+    private boolean isOpenFailoverOfGroups(JsonNode failover) {
+        FailoverSpec spec = LenientRecords.spec(failover, FailoverSpec.class);
+        return groups.containsKey(spec.protectionGroupNamespace() + "/" + spec.protectionGroup())
+                && LenientRecords.status(failover, FailoverStatus.class).state() == null;
     }
 }

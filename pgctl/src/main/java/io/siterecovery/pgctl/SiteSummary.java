@@ -1,6 +1,6 @@
 package io.siterecovery.pgctl;
 
-import static io.siterecovery.pgctl.StatusCommand.count;
+import static io.siterecovery.model.UserText.count;
 
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.GroupResult.State;

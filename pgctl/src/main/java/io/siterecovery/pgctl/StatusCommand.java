@@ -2,8 +2,6 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Terminal;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -49,22 +47,6 @@ final class StatusCommand implements Callable<Integer> {
         } else {
             report.print(terminal);
         }
-        return exitCode && report.hasErrors() ? Pgctl.FAILED : 0;
-    }
-
-    static String count(int number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
-    /** Formats an age the way kubectl does. */
-    static String ago(Instant since) {
-        Duration age = Duration.between(since, Instant.now());
-        if (age.toSeconds() < 120) {
-            return Math.max(0, age.toSeconds()) + "s";
-        }
-        if (age.toMinutes() < 120) {
-            return age.toMinutes() + "m";
-        }
-        return age.toHours() < 48 ? age.toHours() + "h" : age.toDays() + "d";
+        return exitCode && report.hasErrors() ? ExitCodes.FAILED : 0;
     }
 }

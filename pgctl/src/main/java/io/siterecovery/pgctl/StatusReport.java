@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
@@ -72,7 +73,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
         if (isAtLostSite(group)) {
             return "SiteDown";
         }
-        if (overview.isStale(group) || !group.resource().path("status").has("findings")) {
+        if (overview.isStale(group) || group.status().findings() == null) {
             return UNKNOWN;
         }
         return group.findings().stream()
@@ -138,8 +139,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                             terminal.println("");
                             terminal.println(
                                     "Last confirmed %s ago."
-                                            .formatted(
-                                                    StatusCommand.ago(Instant.now().minus(age))));
+                                            .formatted(Timestamps.ago(Instant.now().minus(age))));
                         });
     }
 
@@ -153,7 +153,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                         .orElse("");
         String age =
                 finding.severity().equals(Finding.CRITICAL) && finding.since() != null
-                        ? " (for " + StatusCommand.ago(finding.since()) + ")"
+                        ? " (for " + Timestamps.ago(finding.since()) + ")"
                         : "";
         String text =
                 lines.stream()
@@ -189,7 +189,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                                                     ? "Checking"
                                                     : site.verdict())
                             .orElse(NONE),
-                    status.map(SiteStatus::since).map(StatusCommand::ago).orElse(NONE));
+                    status.map(SiteStatus::since).map(Timestamps::ago).orElse(NONE));
         }
         return table;
     }
@@ -212,7 +212,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                     overview.deployment(group).orElse(NONE),
                     activeSite == null ? NONE : activeSite,
                     available(group).map(Object::toString).orElse("?") + "/" + group.size(),
-                    current(group, group.statusValue("syncState")),
+                    current(group, group.statusValue(ProtectionGroupStatus::syncState)),
                     current(group, group.readiness()),
                     current(group, group.reason(Group.EMERGENCY)),
                     verdict(group));
@@ -267,7 +267,9 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                 .put("virtualMachines", group.size())
                 .put("running", available(group).orElse(null))
                 .put("status", verdict(group))
-                .put("syncState", known(current(group, group.statusValue("syncState"))))
+                .put(
+                        "syncState",
+                        known(current(group, group.statusValue(ProtectionGroupStatus::syncState))))
                 .put("readyForFailover", known(current(group, group.readiness())))
                 .put("readyForEmergency", known(current(group, group.reason(Group.EMERGENCY))))
                 .put("failbackPending", overview.isFailedOver(group));

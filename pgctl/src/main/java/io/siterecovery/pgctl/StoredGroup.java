@@ -3,7 +3,9 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.VmSelector;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.Map;
@@ -62,9 +64,11 @@ record StoredGroup(Site site, ResourceKind kind, Group group) {
     }
 
     String vmNamespace() {
-        return group.resource()
-                .at("/spec/virtualMachines/0/namespace")
-                .asText(group.resource().at("/spec/selector/namespace").asText(group.namespace()));
+        return group.spec().virtualMachines().stream()
+                .findFirst()
+                .map(ProtectionGroupSpec.Member::namespace)
+                .or(() -> Optional.ofNullable(group.spec().selector()).map(VmSelector::namespace))
+                .orElse(group.namespace());
     }
 
     /** The {@code dr.linstor.io} object that this one was created from. */

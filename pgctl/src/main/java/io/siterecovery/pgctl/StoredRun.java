@@ -56,12 +56,7 @@ record StoredRun(ApiServer api, JsonNode resource) {
     /** All fields are unset until the control plane has read the run. */
     RecoveryRunStatus status() {
         return ResourceJson.status(resource, RecoveryRunStatus.class)
-                .orElseGet(
-                        () ->
-                                ResourceJson.read(
-                                        "status",
-                                        ResourceJson.mapper().createObjectNode(),
-                                        RecoveryRunStatus.class));
+                .orElseGet(() -> LenientRecords.status(resource, RecoveryRunStatus.class));
     }
 
     List<RecoveryRunStatus.Step> steps() {

@@ -5,6 +5,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +63,7 @@ final class SyncCommand implements Callable<Integer> {
         terminal.step("Syncing Protection Group: " + group.name());
         FailoverLocation location = FailoverLocation.atSite(clusters, group);
         Optional<JsonNode> synced;
-        try (StatusLine waitingLine = new StatusLine(terminal, "syncing")) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "syncing")) {
             synced =
                     new ObjectWatch(
                                     location.api(),
@@ -72,10 +73,10 @@ final class SyncCommand implements Callable<Integer> {
                             .until(
                                     resource -> {
                                         Group observed = new Group(location.api().name(), resource);
-                                        waitingLine.update(message(observed));
+                                        printer.update(message(observed));
                                         return observed.is(Group.SYNCED);
                                     },
-                                    waitingLine::update,
+                                    printer::update,
                                     Duration.ofSeconds(timeout));
         }
         if (synced.isPresent()) {
@@ -94,7 +95,7 @@ final class SyncCommand implements Callable<Integer> {
         terminal.failure(
                 "The group is still not synced after " + timeout + " s: " + message(observed));
         terminal.println("  Details:  pgctl explain Synced");
-        return Pgctl.FAILED;
+        return ExitCodes.FAILED;
     }
 
     private static String message(Group group) {

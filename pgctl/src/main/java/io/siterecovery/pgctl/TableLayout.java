@@ -1,77 +1,130 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceKind;
-import java.util.ArrayList;
+import io.siterecovery.model.TestFailoverSpec;
+import io.siterecovery.model.TestFailoverStatus;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The table layout for failovers or test failovers.
+ * How pgctl shows one kind of resource. An entry in {@link #ALL} is all that {@code get}, {@code
+ * describe} and shell completion need for a kind.
  *
- * @param plural the name used in messages
- * @param status JSON pointer of the STATUS column
- * @param columns the columns between AGE and REQUESTED BY
- * @param note the last column of {@code -o wide}
+ * @param title the plural that messages use
+ * @param names what users may call the kind: the singular, the plural, and then any aliases
+ * @param wideColumns the columns that {@code -o wide} adds
  */
 record TableLayout(
-        ResourceKind kind, String plural, String status, List<Column> columns, Column note) {
+        ResourceKind kind,
+        String title,
+        List<String> names,
+        List<Column> columns,
+        List<Column> wideColumns) {
 
-    static final TableLayout FAILOVERS =
-            new TableLayout(
-                    ResourceKind.FAILOVER,
-                    "failovers",
-                    "/status/status",
-                    List.of(
-                            new Column("GROUP", "/spec/protectionGroup"),
-                            new Column("TARGET", "/spec/targetCluster"),
-                            new Column("STEP", "/status/step"),
-                            new Column("RESULT", "/status/result")),
-                    new Column("REASON", "/spec/reason"));
+    static final List<TableLayout> ALL = List.of(failovers(), tests());
 
-    static final TableLayout TESTS =
-            new TableLayout(
-                    ResourceKind.TEST_FAILOVER,
-                    "test failovers",
-                    "/status/phase",
-                    List.of(
-                            new Column("GROUP", "/spec/protectionGroupRef/name"),
-                            new Column("CLUSTER", "/status/cluster"),
-                            new Column("RESULT", "/status/result")),
-                    new Column("MESSAGE", "/status/message"));
-
-    /** A column and the path of its field. */
-    record Column(String heading, String field) {
-
-        private String of(JsonNode manifest) {
-            return manifest.at(field).asText("-");
-        }
+    private static TableLayout failovers() {
+        return new TableLayout(
+                ResourceKind.FAILOVER,
+                "failovers",
+                List.of("failover", "failovers", "fo"),
+                List.of(
+                        Column.NAME,
+                        Column.status("STATUS", FailoverStatus.class, FailoverStatus::status),
+                        Column.AGE,
+                        Column.spec("GROUP", FailoverSpec.class, FailoverSpec::protectionGroup),
+                        Column.spec("TARGET", FailoverSpec.class, FailoverSpec::targetCluster),
+                        Column.status("STEP", FailoverStatus.class, FailoverStatus::step),
+                        Column.status("RESULT", FailoverStatus.class, FailoverStatus::result),
+                        Column.REQUESTED_BY),
+                List.of(
+                        Column.REQUESTED_ON,
+                        Column.spec("REASON", FailoverSpec.class, FailoverSpec::reason)));
     }
 
-    List<String> headings(boolean wide) {
-        List<String> all = new ArrayList<>(List.of("NAME", "STATUS", "AGE"));
-        columns.forEach(column -> all.add(column.heading()));
-        all.add("REQUESTED BY");
-        if (wide) {
-            all.addAll(List.of("REQUESTED ON", note.heading()));
-        }
-        return all;
+    private static TableLayout tests() {
+        return new TableLayout(
+                ResourceKind.TEST_FAILOVER,
+                "test failovers",
+                List.of("test", "tests", "testfailover", "testfailovers", "tfo"),
+                List.of(
+                        Column.NAME,
+                        Column.status(
+                                "STATUS", TestFailoverStatus.class, TestFailoverStatus::phase),
+                        Column.AGE,
+                        Column.spec(
+                                "GROUP",
+                                TestFailoverSpec.class,
+                                spec -> spec.protectionGroupRef().name()),
+                        Column.status(
+                                "CLUSTER", TestFailoverStatus.class, TestFailoverStatus::cluster),
+                        Column.status(
+                                "RESULT", TestFailoverStatus.class, TestFailoverStatus::result),
+                        Column.REQUESTED_BY),
+                List.of(
+                        Column.REQUESTED_ON,
+                        Column.status(
+                                "MESSAGE", TestFailoverStatus.class, TestFailoverStatus::message)));
+    }
+
+    static Optional<TableLayout> named(String name) {
+        return ALL.stream().filter(layout -> layout.names.contains(name)).findFirst();
+    }
+
+    /** Lists the kinds for a message, as in "a, b or c". */
+    static String choices(Function<TableLayout, String> name) {
+        List<String> all = ALL.stream().map(name).toList();
+        return String.join(", ", all.subList(0, all.size() - 1)) + " or " + all.getLast();
+    }
+
+    String singular() {
+        return names.getFirst();
+    }
+
+    String plural() {
+        return names.get(1);
     }
 
     /**
-     * Returns the row for one resource.
-     *
-     * @param cluster the cluster on which it was created
+     * @param cell computes a cell from an object and the cluster that it was read from
      */
-    List<String> cells(JsonNode manifest, String age, String cluster, boolean wide) {
-        List<String> all = new ArrayList<>();
-        all.add(manifest.at("/metadata/name").asText());
-        all.add(manifest.at(status).asText("-"));
-        all.add(age);
-        columns.forEach(column -> all.add(column.of(manifest)));
-        all.add(manifest.at("/status/orderedBy").asText("unknown"));
-        if (wide) {
-            all.addAll(List.of(cluster, note.of(manifest)));
+    record Column(String heading, BiFunction<JsonNode, Site, String> cell) {
+        static final Column NAME = shared("NAME", "/metadata/name", "");
+        static final Column NAMESPACE = shared("NAMESPACE", "/metadata/namespace", "-");
+        static final Column AGE =
+                new Column(
+                        "AGE",
+                        (object, _) -> Timestamps.age(object.at("/metadata/creationTimestamp")));
+        static final Column REQUESTED_BY = shared("REQUESTED BY", "/status/orderedBy", "unknown");
+        static final Column REQUESTED_ON = new Column("REQUESTED ON", (_, site) -> site.name());
+
+        static <T extends Record> Column spec(
+                String heading, Class<T> type, Function<T, @Nullable Object> field) {
+            return new Column(
+                    heading,
+                    (object, _) ->
+                            Objects.toString(field.apply(LenientRecords.spec(object, type)), "-"));
         }
-        return all;
+
+        static <T extends Record> Column status(
+                String heading, Class<T> type, Function<T, @Nullable Object> field) {
+            return new Column(
+                    heading,
+                    (object, _) ->
+                            Objects.toString(
+                                    field.apply(LenientRecords.status(object, type)), "-"));
+        }
+
+        /** A field that several kinds have at the same path. */
+        private static Column shared(String heading, String pointer, String absent) {
+            return new Column(heading, (object, _) -> object.at(pointer).asText(absent));
+        }
     }
 }

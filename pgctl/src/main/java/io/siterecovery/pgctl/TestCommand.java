@@ -1,17 +1,23 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
+import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -58,21 +64,20 @@ final class TestCommand implements Callable<Integer> {
     public Integer call() {
         GroupName name = GroupName.of(group, clusters.namespace());
         Site site = other(name);
-        String test = FailoverLocation.generateName(name.name(), "test");
+        String test = Requests.generateName(name.name(), "test");
         site.api()
                 .create(
                         ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace()),
                         manifest(site, name, test));
         Terminal terminal = clusters.terminal();
         terminal.println("Test failover " + test + " of " + name + " on " + site.name());
-        Optional<JsonNode> end =
-                new PhaseProgress(terminal, status -> status.hasNonNull("result"))
-                        .follow(
-                                site.api(),
-                                ResourceKind.TEST_FAILOVER,
-                                name.namespace(),
-                                test,
-                                timeout);
+        Optional<TestFailoverStatus> end;
+        try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
+            end =
+                    new ObjectWatch(site.api(), ResourceKind.TEST_FAILOVER, name.namespace(), test)
+                            .follow(printer, timeout, observed -> show(printer, status(observed)))
+                            .map(TestCommand::status);
+        }
         String kubectl = clusters.kubectl(site.name());
         String resource = " testfailover " + test + " -n " + name.namespace();
         if (end.isEmpty()) {
@@ -85,11 +90,11 @@ final class TestCommand implements Callable<Integer> {
                 "  Save the report:  "
                         + clusters.scoped("pgctl test-report " + name)
                         + " > report.html");
-        JsonNode status = end.get();
+        TestFailoverStatus status = end.get();
         if (keep
-                && status.hasNonNull("cluster")
-                && !status.has("removedAt")
-                && !status.path("phase").asText().equals("CleaningUp")) {
+                && status.cluster() != null
+                && status.removedAt() == null
+                && !"CleaningUp".equals(status.phase())) {
             terminal.println(
                     "  List the test VMs:  "
                             + kubectl
@@ -122,7 +127,7 @@ final class TestCommand implements Callable<Integer> {
             return Groups.read(site, name);
         } catch (Failure e) {
             throw e.kind() == Failure.Kind.NOT_FOUND
-                    ? new Failure(e.kind(), FailoverLocation.notFoundMessage(clusters, name))
+                    ? new Failure(e.kind(), Groups.notFoundMessage(clusters, name))
                     : e;
         }
     }
@@ -142,9 +147,9 @@ final class TestCommand implements Callable<Integer> {
         return manifest;
     }
 
-    private static void line(Terminal terminal, String kind, JsonNode part) {
-        String state = part.path("state").asText();
-        String line = kind + part.path("name").asText() + ": " + part.path("message").asText(state);
+    private static void line(
+            Terminal terminal, String subject, String state, @Nullable String message) {
+        String line = subject + ": " + Objects.requireNonNullElse(message, state);
         if (state.equals("Failed")) {
             terminal.failure(line);
         } else {
@@ -152,11 +157,17 @@ final class TestCommand implements Callable<Integer> {
         }
     }
 
-    private int ended(Terminal terminal, JsonNode status) {
-        boolean works = status.path("result").asText().equals("Succeeded");
-        status.path("virtualMachines").forEach(vm -> line(terminal, "", vm));
-        status.at("/report/probes").forEach(probe -> line(terminal, "probe ", probe));
-        String message = status.path("message").asText();
+    private int ended(Terminal terminal, TestFailoverStatus status) {
+        boolean works = "Succeeded".equals(status.result());
+        for (var vm : orEmpty(status.virtualMachines())) {
+            line(terminal, vm.name(), vm.state(), vm.message());
+        }
+        if (status.report() != null) {
+            for (var probe : orEmpty(status.report().probes())) {
+                line(terminal, "probe " + probe.name(), probe.state(), probe.message());
+            }
+        }
+        String message = Objects.requireNonNullElse(status.message(), "");
         if (works) {
             terminal.success(message);
         } else {
@@ -164,5 +175,16 @@ final class TestCommand implements Callable<Integer> {
         }
 
         return works ? Outcome.SUCCEEDED.code() : Outcome.REFUSED.code();
+    }
+
+    /** Returns whether the test has finished. */
+    private static boolean show(ProgressPrinter printer, TestFailoverStatus status) {
+        boolean finished = status.result() != null;
+        printer.phase(finished ? null : status.phase(), status.message());
+        return finished;
+    }
+
+    private static TestFailoverStatus status(JsonNode test) {
+        return LenientRecords.status(test, TestFailoverStatus.class);
     }
 }

@@ -8,10 +8,10 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.pgctl.cluster.Failure;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,8 +55,8 @@ final class TestReportCommand implements Callable<Integer> {
         GroupName tested = GroupName.of(group, clusters.namespace());
         List<JsonNode> tests =
                 tests(tested).stream()
-                        .filter(test -> test.at("/status/group").asText().equals(tested.toString()))
-                        .filter(test -> test.path("status").hasNonNull("finishedAt"))
+                        .filter(test -> tested.toString().equals(status(test).group()))
+                        .filter(test -> status(test).finishedAt() != null)
                         .filter(test -> name == null || name.equals(nameOf(test)))
                         .toList();
         List<String> deployments =
@@ -76,9 +76,7 @@ final class TestReportCommand implements Callable<Integer> {
                 tests.stream()
                         .max(
                                 Comparator.comparing(
-                                        test ->
-                                                Instant.parse(
-                                                        test.at("/status/finishedAt").asText())))
+                                        test -> Objects.requireNonNull(status(test).finishedAt())))
                         .orElseThrow(() -> notFound(tested));
         if (name == null) {
             unread.forEach(
@@ -128,5 +126,9 @@ final class TestReportCommand implements Callable<Integer> {
 
     private static String nameOf(JsonNode test) {
         return test.at("/metadata/name").asText();
+    }
+
+    private static TestFailoverStatus status(JsonNode test) {
+        return LenientRecords.status(test, TestFailoverStatus.class);
     }
 }

@@ -1,10 +1,15 @@
 package io.siterecovery.pgctl;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
-/** Parses Kubernetes timestamps without the JDK's formatter, which is slow to initialize. */
+/**
+ * Parses Kubernetes timestamps without the JDK's formatter, which is slow to initialize, and prints
+ * them as ages.
+ */
 final class Timestamps {
 
     private static final int SECONDS_ONLY = "2026-01-31T23:59:59Z".length();
@@ -41,6 +46,23 @@ final class Timestamps {
 
     private static int number(String text, int from, int to) {
         return Integer.parseInt(text, from, to, 10);
+    }
+
+    /** Formats an age the way kubectl does. */
+    static String ago(Instant since) {
+        Duration age = Duration.between(since, Instant.now());
+        if (age.toSeconds() < 120) {
+            return Math.max(0, age.toSeconds()) + "s";
+        }
+        if (age.toMinutes() < 120) {
+            return age.toMinutes() + "m";
+        }
+        return age.toHours() < 48 ? age.toHours() + "h" : age.toDays() + "d";
+    }
+
+    /** The time since a timestamp, as kubectl prints it. */
+    static String age(JsonNode timestamp) {
+        return timestamp.isTextual() ? ago(read(timestamp.asText())) : "<unknown>";
     }
 
     private Timestamps() {}

@@ -97,9 +97,11 @@ final class UnfreezeCommand implements Callable<Integer> {
             if (complete) {
                 terminal.success("No groups are frozen");
             }
-            return complete ? 0 : Pgctl.FAILED;
+            return complete ? 0 : ExitCodes.FAILED;
         }
-        return isConfirmed(steps, overview) && adopt(steps, quorum) && complete ? 0 : Pgctl.FAILED;
+        return isConfirmed(steps, overview) && adopt(steps, quorum) && complete
+                ? 0
+                : ExitCodes.FAILED;
     }
 
     /** Each group that is frozen, or will be once the control plane sees its tokens. */
@@ -175,7 +177,7 @@ final class UnfreezeCommand implements Callable<Integer> {
             terminal.confirmationRequired("--yes");
         }
         return approved
-                || terminal.confirm("Unfreeze " + StatusCommand.count(steps.size(), "group") + "?");
+                || terminal.confirm("Unfreeze " + UserText.count(steps.size(), "group") + "?");
     }
 
     private boolean adopt(List<Step> steps, Site quorum) {
@@ -193,7 +195,7 @@ final class UnfreezeCommand implements Callable<Integer> {
                             ownership);
         }
         List<Boolean> adopted =
-                ClusterSurvey.inParallel(
+                Parallel.run(
                         steps.stream()
                                 .<Callable<Boolean>>map(step -> () -> isAdopted(step))
                                 .toList());

@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -85,7 +87,7 @@ final class UnprotectedLister {
         }
         failures.forEach(
                 failure -> terminal.error("pgctl: the list is incomplete: " + failure.sentence()));
-        return failures.isEmpty() ? 0 : Pgctl.FAILED;
+        return failures.isEmpty() ? 0 : ExitCodes.FAILED;
     }
 
     /** A VM that both sites have is listed where it runs. An exemption at either site counts. */
@@ -99,13 +101,13 @@ final class UnprotectedLister {
 
     private void read(Group group, String ofVms) {
         group.names().forEach(vm -> members.add(new GroupName(ofVms, vm)));
-        for (JsonNode vm : group.resource().at("/status/unprotected")) {
+        for (UnprotectedVm vm : orEmpty(group.status().unprotected())) {
             reported.put(
-                    new GroupName(ofVms, vm.path("name").asText()),
+                    new GroupName(ofVms, vm.name()),
                     new UnprotectedVm(
-                            vm.path("name").asText(),
-                            vm.path("reason").asText(),
-                            "group %s: %s".formatted(group.name(), vm.path("message").asText())));
+                            vm.name(),
+                            vm.reason(),
+                            "group %s: %s".formatted(group.name(), vm.message())));
         }
     }
 

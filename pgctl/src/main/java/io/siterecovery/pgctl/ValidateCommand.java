@@ -65,8 +65,7 @@ final class ValidateCommand implements Callable<Integer> {
             }
         }
         if (copies.isEmpty()) {
-            throw new Failure(
-                    Failure.Kind.NOT_FOUND, FailoverLocation.notFoundMessage(clusters, name));
+            throw new Failure(Failure.Kind.NOT_FOUND, Groups.notFoundMessage(clusters, name));
         }
         emergency(
                 terminal,
@@ -82,7 +81,7 @@ final class ValidateCommand implements Callable<Integer> {
                 valid
                         ? "Configuration valid, but not ready for failover: " + ready
                         : "Not ready for failover");
-        return Pgctl.FAILED;
+        return ExitCodes.FAILED;
     }
 
     /** Prints the impact of losing either site. OVERALL covers only a planned failover. */
@@ -112,7 +111,7 @@ final class ValidateCommand implements Callable<Integer> {
         boolean bound = !faults.matches("(?s).*(not Bound|Pending|Lost).*");
         boolean replicated =
                 !faults.matches("(?s).*([Ss]torage class|placementCount|provisioner).*");
-        boolean healthy = "Healthy".equals(group.statusValue("replicationHealth"));
+        boolean healthy = group.isReplicationHealthy();
         check(terminal, faults.isEmpty() || !bound || !replicated, "VMs exist and are valid");
         check(terminal, bound, "PVCs are bound");
         check(terminal, replicated, "Geo-replication enabled (placementCount >= 2)");

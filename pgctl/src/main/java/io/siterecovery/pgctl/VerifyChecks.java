@@ -1,8 +1,14 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.TestFailoverStatus;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.VerifyState.Blocked;
 import io.siterecovery.pgctl.VerifyState.Failed;
 import io.siterecovery.pgctl.VerifyState.Waiting;
@@ -11,6 +17,7 @@ import io.siterecovery.pgctl.guest.GuestLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -203,15 +210,17 @@ final class VerifyChecks {
                 ? Optional.empty()
                 : Optional.of(
                         "the guest got an I/O error for "
-                                + StatusCommand.count((int) log.failedWrites(), "write"));
+                                + UserText.count(log.failedWrites(), "write"));
     }
 
     /**
      * @param volumes the VM's DRBDVolumes at both sites
      */
     static VerifyState protection(JsonNode request, List<JsonNode> volumes) {
-        String phase = request.at("/status/phase").asText();
-        String message = request.at("/status/message").asText(phase);
+        ProtectionRequestStatus status =
+                LenientRecords.status(request, ProtectionRequestStatus.class);
+        String phase = Objects.requireNonNullElse(status.phase(), "");
+        String message = Objects.requireNonNullElse(status.message(), phase);
         if (phase.equals("Protected")) {
             return VerifyState.DONE;
         }
@@ -220,7 +229,8 @@ final class VerifyChecks {
         }
         boolean connecting =
                 volumes.stream()
-                        .map(volume -> volume.at("/status/connection").asText())
+                        .map(volume -> LenientRecords.status(volume, DrbdVolumeStatus.class))
+                        .map(volume -> Objects.requireNonNullElse(volume.connection(), ""))
                         .anyMatch(state -> !state.isEmpty() && !state.equals("Connected"));
         return connecting && phase.equals("Syncing")
                 ? new Blocked("the replicas do not connect" + PORTS)
@@ -239,7 +249,7 @@ final class VerifyChecks {
         if (group.condition(Group.READY).isEmpty()) {
             return new Blocked(NO_STATUS);
         }
-        boolean healthy = group.statusValue("replicationHealth").equals("Healthy");
+        boolean healthy = group.isReplicationHealthy();
         if (group.isReady() && healthy && site.equals(group.activeSite())) {
             return VerifyState.DONE;
         }
@@ -259,18 +269,19 @@ final class VerifyChecks {
     }
 
     static VerifyState test(JsonNode test) {
-        JsonNode status = test.path("status");
-        String message = status.path("message").asText(status.path("phase").asText());
-        return switch (status.path("result").asText()) {
+        TestFailoverStatus status = LenientRecords.status(test, TestFailoverStatus.class);
+        String message =
+                Objects.requireNonNullElse(
+                        status.message(), Objects.requireNonNullElse(status.phase(), ""));
+        return switch (Objects.requireNonNullElse(status.result(), "")) {
             case "" -> message.isEmpty() ? new Blocked(NO_STATUS) : new Waiting(message);
             case "Succeeded" -> VerifyState.DONE;
             default ->
                     new Failed(
                             Stream.concat(
                                             Stream.of(message),
-                                            status.path("virtualMachines")
-                                                    .valueStream()
-                                                    .map(vm -> vm.path("message").asText())
+                                            orEmpty(status.virtualMachines()).stream()
+                                                    .flatMap(vm -> Stream.ofNullable(vm.message()))
                                                     .filter(text -> !message.contains(text)))
                                     .collect(Collectors.joining(": ")));
         };
@@ -278,8 +289,9 @@ final class VerifyChecks {
 
     /** Done once the target owns the group, even if the Failover gave up waiting for the VM. */
     static VerifyState failover(JsonNode failover) {
-        String message = failover.at("/status/message").asText();
-        if (!failover.path("status").hasNonNull("state")) {
+        FailoverStatus progress = LenientRecords.status(failover, FailoverStatus.class);
+        String message = Objects.requireNonNullElse(progress.message(), "");
+        if (progress.state() == null) {
             return message.isEmpty() ? new Blocked(NO_STATUS) : new Waiting(message);
         }
         FailoverStatus status = status(failover);

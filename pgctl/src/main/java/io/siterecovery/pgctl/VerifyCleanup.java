@@ -1,9 +1,11 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
 import static io.siterecovery.pgctl.VerifyWait.failure;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -116,10 +118,10 @@ final class VerifyCleanup {
                         run.group().resource().has("status")
                                 ? VerifyState.DONE
                                 : new VerifyState.Blocked(VerifyChecks.NO_STATUS));
-        Optional<JsonNode> holder = run.ownership().map(own -> own.at("/spec/holder"));
-        if (holder.isEmpty()
-                || holder.get().path("unclaimed").asBoolean()
-                || holder.get().path("at").asText().equals(run.zone().primary())) {
+        Optional<GroupOwnershipSpec.Holder> owner = run.ownership().map(GroupOwnershipSpec::holder);
+        if (owner.isEmpty()
+                || Boolean.TRUE.equals(owner.get().unclaimed())
+                || run.zone().primary().equals(owner.get().at())) {
             return;
         }
         try {
@@ -134,17 +136,15 @@ final class VerifyCleanup {
     }
 
     private VerifyState released() {
-        Optional<JsonNode> ownership = run.ownership();
+        Optional<GroupOwnershipSpec> ownership = run.ownership();
         if (ownership.isEmpty()) {
             return VerifyState.DONE;
         }
-        if (ownership.get().at("/spec/holder/unclaimed").asBoolean()
-                && !ownership.get().at("/spec/history").isEmpty()) {
+        if (Boolean.TRUE.equals(ownership.get().holder().unclaimed())
+                && !orEmpty(ownership.get().history()).isEmpty()) {
             warnings.accept(
                     "The control plane is older than pgctl, and keeps the group's history in GroupOwnership %s/%s"
-                            .formatted(
-                                    run.zone().namespace(),
-                                    ownership.get().at("/metadata/name").asText()));
+                            .formatted(run.zone().namespace(), run.namespace() + "." + run.name()));
             return VerifyState.DONE;
         }
         return new VerifyState.Waiting(

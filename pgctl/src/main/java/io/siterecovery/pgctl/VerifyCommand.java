@@ -293,7 +293,7 @@ final class VerifyCommand implements Callable<Integer> {
             terminal.println("  To verify failovers only, add --skip-test.");
         }
         output.print(clusters.terminal(), document, List.of());
-        return !removed ? NOT_REMOVED : failed.isEmpty() ? 0 : Pgctl.FAILED;
+        return !removed ? NOT_REMOVED : failed.isEmpty() ? 0 : ExitCodes.FAILED;
     }
 
     private String cleanupCommand(VerifyRun run) {

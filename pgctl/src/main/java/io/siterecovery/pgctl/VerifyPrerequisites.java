@@ -47,13 +47,7 @@ final class VerifyPrerequisites {
             throw failure(
                     "deployment %s does not manage namespace %s. Set -n to one of: %s"
                             .formatted(
-                                    deployment,
-                                    namespace,
-                                    zone.resource()
-                                            .at("/spec/namespaces")
-                                            .valueStream()
-                                            .map(JsonNode::asText)
-                                            .collect(Collectors.joining(", "))));
+                                    deployment, namespace, String.join(", ", zone.namespaces())));
         }
         // Deployments that share two clusters can use them in opposite roles.
         boolean swapped = zone.primary().equals(dr.name());
@@ -117,8 +111,8 @@ final class VerifyPrerequisites {
     static void requireOwnSites(VerifyRun run) {
         for (Site.Role role : List.of(Site.Role.PRIMARY, Site.Role.DR)) {
             ApiServer site = role == Site.Role.PRIMARY ? run.primary() : run.dr();
-            JsonNode wanted = run.zone().resource().path("spec").path(role.value());
-            String id = wanted.path("clusterId").asText();
+            String name = run.zone().site(role).orElse("");
+            String id = run.zone().clusterId(role);
             boolean byId =
                     !id.isEmpty()
                             && Permission.to("get", ResourceKind.NAMESPACE)
@@ -129,15 +123,12 @@ final class VerifyPrerequisites {
                                     .at("/metadata/uid")
                                     .asText()
                                     .equals(id)
-                            : wanted.path("name").asText().equals(site.name());
+                            : name.equals(site.name());
             if (!same) {
                 throw failure(
                         "the %s site of deployment %s is %s, but pgctl is configured with another cluster, %s. Register that site under its name with pgctl config add-cluster"
                                 .formatted(
-                                        role.title(),
-                                        run.zone().deployment(),
-                                        wanted.path("name").asText(),
-                                        site.name()));
+                                        role.title(), run.zone().deployment(), name, site.name()));
             }
         }
     }

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
@@ -67,7 +68,7 @@ record VerifyRun(
     }
 
     boolean usesOperator() {
-        return zone.storageModel().equals(ProtectCommand.MODEL);
+        return zone.usesOperator();
     }
 
     List<ApiServer> sites() {
@@ -87,8 +88,9 @@ record VerifyRun(
         return new Group(quorum.name(), quorum.get(path(ResourceKind.PROTECTION_GROUP, name)));
     }
 
-    Optional<JsonNode> ownership() {
-        return quorum.find(path(ResourceKind.GROUP_OWNERSHIP, namespace + "." + name));
+    Optional<GroupOwnershipSpec> ownership() {
+        return quorum.find(path(ResourceKind.GROUP_OWNERSHIP, namespace + "." + name))
+                .map(found -> LenientRecords.spec(found, GroupOwnershipSpec.class));
     }
 
     /** Creates an object on the quorum cluster, and returns its path. */
@@ -108,7 +110,7 @@ record VerifyRun(
                         target.value(), false, false, false, false, "pgctl deployment verify");
         return request(
                 ResourceKind.FAILOVER,
-                FailoverLocation.generateName(name, "to-" + target.value()),
+                Requests.generateName(name, "to-" + target.value()),
                 ResourceJson.write(request.spec(new GroupName(namespace, name), true)));
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
@@ -140,16 +141,19 @@ final class VerifySteps implements AutoCloseable {
                 Instant.now().plus(wait.timeout()).truncatedTo(ChronoUnit.SECONDS).toString());
         String test = run.request(ResourceKind.TEST_FAILOVER, run.name(), spec);
         wait.until(() -> VerifyChecks.test(run.quorum().get(test)));
-        JsonNode status = run.quorum().get(test).path("status");
-        JsonNode isolation = status.at("/report/isolation");
-        if (isolation.isObject() && !isolation.path("state").asText().equals("Isolated")) {
-            report.warn("The copy was not isolated: " + isolation.path("message").asText());
+        TestFailoverStatus status =
+                LenientRecords.status(run.quorum().get(test), TestFailoverStatus.class);
+        var isolation = status.report() == null ? null : status.report().isolation();
+        if (isolation != null && !isolation.state().equals("Isolated")) {
+            report.warn(
+                    "The copy was not isolated: "
+                            + Objects.requireNonNullElse(isolation.message(), ""));
         }
         long written = console().log().lastWrite();
         wait.until(() -> VerifyChecks.writes(console().log(), written));
-        JsonNode pause = status.at("/writePause/milliseconds");
+        Long pause = status.writePause() == null ? null : status.writePause().milliseconds();
         return checkCopy(acknowledged)
-                + (pause.isNumber() ? "; the snapshot paused writes for " + pause + " ms" : "");
+                + (pause != null ? "; the snapshot paused writes for " + pause + " ms" : "");
     }
 
     private String checkCopy(long acknowledged) {

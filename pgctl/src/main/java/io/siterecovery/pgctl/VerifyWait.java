@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -46,7 +47,7 @@ final class VerifyWait {
         Duration patience = timeout.dividedBy(OBSTACLE_SHARE);
         long began = System.nanoTime();
         long unblocked = began;
-        try (StatusLine line = new StatusLine(terminal, "")) {
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "")) {
             while (!cancelled) {
                 String text;
                 switch (observe(observation)) {
@@ -66,7 +67,7 @@ final class VerifyWait {
                 if (System.nanoTime() - began > timeout.toNanos()) {
                     throw failure("timed out after " + timeout.toSeconds() + " s: " + text);
                 }
-                line.update(text);
+                printer.update(text);
                 LockSupport.parkNanos(INTERVAL.toNanos());
             }
         }

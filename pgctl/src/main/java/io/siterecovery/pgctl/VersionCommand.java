@@ -77,7 +77,7 @@ final class VersionCommand implements Callable<Integer> {
         Terminal terminal = clusters.terminal();
         output.print(terminal, report, lines);
         failures.forEach(failure -> terminal.error("pgctl: " + failure.sentence()));
-        return failures.isEmpty() ? 0 : Pgctl.FAILED;
+        return failures.isEmpty() ? 0 : ExitCodes.FAILED;
     }
 
     private static void addVersions(Site site, ObjectNode report) {

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** Lists VMs with their groups. A protected VM exists at both sites, but gets a single row. */
 final class VmLister {
 
-    static final List<String> KINDS = List.of("vm", "vms", "virtualmachine", "virtualmachines");
-
     /**
      * @param group as the VM's cluster reports it; empty for an unprotected VM
      */
@@ -81,8 +79,7 @@ final class VmLister {
             table(shown).forEach(terminal::println);
         }
         if (output.watch) {
-            ClusterSurvey.inParallel(
-                    clusters.workloads().stream().map(site -> follow(site, name)).toList());
+            Parallel.run(clusters.workloads().stream().map(site -> follow(site, name)).toList());
         }
     }
 
@@ -135,7 +132,7 @@ final class VmLister {
                         .map(_ -> vm.isAtStandbySite() ? "standby" : "active")
                         .orElse("-"));
         cells.add(vm.object().at("/status/printableStatus").asText("Unknown"));
-        cells.add(DescribeCommand.age(vm.object().at("/metadata/creationTimestamp")));
+        cells.add(Timestamps.age(vm.object().at("/metadata/creationTimestamp")));
         if (output.form.wide()) {
             cells.add(
                     vm.group().stream()

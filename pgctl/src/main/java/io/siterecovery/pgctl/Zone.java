@@ -1,35 +1,47 @@
 package io.siterecovery.pgctl;
 
+import static io.siterecovery.pgctl.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ZoneConditions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A deployment's ProtectionZone: its two sites and their status. Read lazily, like {@link Group}.
+ * A deployment's ProtectionZone: its two sites and their status.
  *
  * @param readAt by the clock of the quorum cluster, because the user's may be wrong
  */
-record Zone(JsonNode resource, Instant readAt) {
+record Zone(TypedObject<ProtectionZoneSpec, ProtectionZoneStatus> object, Instant readAt) {
 
     Zone(JsonNode resource) {
         this(resource, Instant.now());
     }
 
+    Zone(JsonNode resource, Instant readAt) {
+        this(
+                new TypedObject<>(resource, ProtectionZoneSpec.class, ProtectionZoneStatus.class),
+                readAt);
+    }
+
+    ProtectionZoneSpec spec() {
+        return object.spec();
+    }
+
     List<Finding> findings() {
-        return Group.findingsOf(resource);
+        return orEmpty(object.status().findings());
     }
 
     /** Empty until a control plane has reported findings. */
     Optional<Instant> reportedAt() {
-        return Optional.ofNullable(resource.at("/status/reportedAt").textValue())
-                .map(Timestamps::read);
+        return Optional.ofNullable(object.status().reportedAt());
     }
 
     private boolean isSilent() {
@@ -48,18 +60,13 @@ record Zone(JsonNode resource, Instant readAt) {
     }
 
     Optional<Condition> failing(String type) {
-        return resource.at("/status/conditions")
-                .valueStream()
-                .filter(
-                        one ->
-                                one.path("type").asText().equals(type)
-                                        && one.path("status").asText().equals("False"))
-                .map(one -> ResourceJson.read("status.conditions", one, Condition.class))
+        return orEmpty(object.status().conditions()).stream()
+                .filter(one -> one.type().equals(type) && one.status().equals("False"))
                 .findFirst();
     }
 
     String namespace() {
-        return resource.path("metadata").path("namespace").asText();
+        return object.namespace();
     }
 
     /** The deployment's name: its namespace is {@code dr-<name>}. */
@@ -68,7 +75,11 @@ record Zone(JsonNode resource, Instant readAt) {
     }
 
     String storageModel() {
-        return resource.path("spec").path("storageModel").asText("linstor");
+        return Objects.requireNonNullElse(spec().storageModel(), "linstor");
+    }
+
+    boolean usesOperator() {
+        return storageModel().equals("drbd-operator");
     }
 
     /** The name that the deployment gives its primary cluster. */
@@ -98,18 +109,32 @@ record Zone(JsonNode resource, Instant readAt) {
     }
 
     private String site(String role) {
-        return resource.path("spec").path(role).path("name").asText();
+        return switch (role) {
+            case "primary" -> spec().primary().name();
+            case "dr" -> spec().dr().name();
+            default -> "";
+        };
+    }
+
+    /**
+     * The ID of the primary or the DR cluster; empty text if the deployment has not recorded it.
+     */
+    String clusterId(Site.Role role) {
+        return Objects.requireNonNullElse(
+                (role == Site.Role.PRIMARY ? spec().primary() : spec().dr()).clusterId(), "");
+    }
+
+    List<String> namespaces() {
+        return orEmpty(spec().namespaces());
     }
 
     boolean listsNamespaces() {
-        return !resource.path("spec").path("namespaces").isEmpty();
+        return !namespaces().isEmpty();
     }
 
     /** True if the deployment manages this namespace. An empty list means all namespaces. */
     boolean covers(String namespaceOfVms) {
-        JsonNode namespaces = resource.path("spec").path("namespaces");
-        return namespaces.isEmpty()
-                || namespaces.valueStream().anyMatch(one -> one.asText().equals(namespaceOfVms));
+        return !listsNamespaces() || namespaces().contains(namespaceOfVms);
     }
 
     boolean isDown(String site) {
@@ -118,23 +143,8 @@ record Zone(JsonNode resource, Instant readAt) {
 
     /** The status of a site, by the deployment's name for it. */
     Optional<SiteStatus> siteStatus(String site) {
-        return resource.path("status")
-                .path("sites")
-                .valueStream()
-                .map(Zone::status)
+        return orEmpty(object.status().sites()).stream()
                 .filter(observed -> observed.name().equals(site))
                 .findFirst();
-    }
-
-    private static SiteStatus status(JsonNode site) {
-        List<String> healthChecks =
-                site.path("witnesses").valueStream().map(JsonNode::asText).toList();
-        return new SiteStatus(
-                site.path("name").asText(),
-                site.path("verdict").asText(),
-                site.hasNonNull("since") ? Instant.parse(site.path("since").asText()) : null,
-                healthChecks,
-                site.path("warnings").valueStream().map(JsonNode::asText).toList(),
-                site.path("checking").asBoolean());
     }
 }

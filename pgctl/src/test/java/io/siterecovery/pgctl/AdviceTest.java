@@ -134,7 +134,7 @@ class AdviceTest {
                 report(
                         answers(PRIMARY, web),
                         answers(DR),
-                        quorum(new Zone(zone.resource(), zone.readAt().plusSeconds(61))));
+                        quorum(new Zone(zone.object().json(), zone.readAt().plusSeconds(61))));
         assertThat(json.at("/findings/0/reason").asText()).isEqualTo("ControlPlaneDown");
         assertThat(json.at("/groups/0/running").isNull()).isTrue();
         assertThat(json.toString())

@@ -25,9 +25,7 @@ class ConnectionFindingsTest {
     void force_start_is_advised_only_while_a_site_and_the_quorum_cluster_are_lost() {
         Draft shop = group("shop", "cluster1").vm("Stopped");
         Draft stopped =
-                group("shop", "cluster1")
-                        .vm("Stopped")
-                        .with(ForceStartPlan.STOPPED, "True", "DesiredState");
+                group("shop", "cluster1").vm("Stopped").with(Group.STOPPED, "True", "DesiredState");
 
         assertThat(commands(unreachable(PRIMARY), answers(DR, shop), unreachable(QUORUM)))
                 .containsExactly("pgctl force-start --from cluster1");
@@ -73,7 +71,7 @@ class ConnectionFindingsTest {
     @Test
     void a_rejected_credential_fails_only_the_requests_of_its_deployment_at_that_site() {
         Zone prod = failing("prod", ZoneConditions.DR_CREDENTIAL);
-        ((ObjectNode) prod.resource()).withArray("/spec/namespaces").add("production");
+        ((ObjectNode) prod.object().json()).withArray("/spec/namespaces").add("production");
         List<Zone> zones =
                 List.of(prod, zone("staging", "cluster1", "Healthy", "cluster2", "Healthy"));
 
@@ -91,7 +89,7 @@ class ConnectionFindingsTest {
 
     private static Zone failing(String deployment, String condition) {
         Zone zone = zone(deployment, "cluster1", "Healthy", "cluster2", "Unknown");
-        ((ObjectNode) zone.resource())
+        ((ObjectNode) zone.object().json())
                 .withArray("/status/conditions")
                 .addObject()
                 .put("type", condition)

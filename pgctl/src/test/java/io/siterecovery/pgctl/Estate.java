@@ -120,7 +120,10 @@ final class Estate {
 
     static Zone reporting(Zone zone, Finding... findings) {
         ObjectNode status =
-                zone.resource().withObject("/status").put("reportedAt", zone.readAt().toString());
+                zone.object()
+                        .json()
+                        .withObject("/status")
+                        .put("reportedAt", zone.readAt().toString());
         Stream.of(findings).map(ResourceJson::write).forEach(status.putArray("findings")::add);
         return zone;
     }

@@ -391,21 +391,15 @@ class SitePlanTest {
         """));
         mixed();
         dryRuns.put("web", Status.passed().vm("vm", READY));
-        SitePlan plan =
-                plan(
-                        RECOVERY,
-                        lost(
-                                group("shop", "cluster1"),
-                                group("torn", "cluster1"),
-                                group("web", "cluster1")));
-        ((ObjectNode) plan.groups().getFirst().group().resource())
+        Draft shop = group("shop", "cluster1");
+        shop.json()
                 .set(
                         "spec",
                         json(
                                 """
         {"virtualMachines":[{"name":"db"},{"name":"app","dependsOn":["db"]}]}
         """));
-        return plan;
+        return plan(RECOVERY, lost(shop, group("torn", "cluster1"), group("web", "cluster1")));
     }
 
     private void openRun(String type, String commit) {

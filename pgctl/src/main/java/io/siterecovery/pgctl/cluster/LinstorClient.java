@@ -34,17 +34,11 @@ public final class LinstorClient {
         this.base = base;
     }
 
-    /**
-     * @param linstor {@code spec.linstor} of the ProtectionZone
-     */
-    public static LinstorClient through(ApiServer cluster, JsonNode linstor) {
+    /** Calls the controller's Service through the proxy of an API server. */
+    public static LinstorClient through(ApiServer cluster, String namespace, String service) {
         return new LinstorClient(
                 cluster.access(),
-                ApiServer.path(
-                                ResourceKind.SERVICE,
-                                linstor.path("namespace").asText("piraeus-datastore"),
-                                linstor.path("service").asText("linstor-controller:3370"))
-                        + "/proxy/v1");
+                ApiServer.path(ResourceKind.SERVICE, namespace, service) + "/proxy/v1");
     }
 
     /**

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -86,6 +87,12 @@ public final class ObjectWatch {
                 LockSupport.parkNanos(RETRY.toNanos());
             }
         }
+    }
+
+    /** Shows errors in the status line, and waits without a limit if {@code seconds} is null. */
+    public Optional<JsonNode> follow(
+            ProgressPrinter printer, @Nullable Integer seconds, Predicate<JsonNode> wanted) {
+        return until(wanted, printer::update, seconds == null ? null : Duration.ofSeconds(seconds));
     }
 
     private Optional<JsonNode> round(Predicate<JsonNode> wanted, Duration length) {

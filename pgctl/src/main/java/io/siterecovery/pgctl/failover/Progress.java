@@ -3,13 +3,11 @@ package io.siterecovery.pgctl.failover;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Prints a Failover's progress as the five steps in the product documentation. A status may be
@@ -36,15 +34,16 @@ public final class Progress {
 
     private final Terminal terminal;
     private final int drbdWaitSeconds;
-    private final Set<String> printed = new HashSet<>();
-    private volatile String waiting = "waiting for the control plane";
+    private final ProgressPrinter printer;
+    private volatile String waiting = ProgressPrinter.NO_STATUS;
     private volatile boolean ownershipTransferred;
 
     /**
      * @param drbdWaitSeconds the timeout for verifying replication
      */
-    public Progress(Terminal terminal, int drbdWaitSeconds) {
-        this.terminal = terminal;
+    public Progress(ProgressPrinter printer, int drbdWaitSeconds) {
+        this.printer = printer;
+        this.terminal = printer.terminal();
         this.drbdWaitSeconds = drbdWaitSeconds;
     }
 
@@ -66,7 +65,7 @@ public final class Progress {
         }
         String step = Objects.requireNonNullElse(status.step(), "");
         if (step.equals("RollingBack")) {
-            once("rollback", () -> terminal.step("Rolling back to " + source(status)));
+            printer.once("rollback", () -> terminal.step("Rolling back to " + source(status)));
             return;
         }
         boolean completed = "Completed".equals(status.state());
@@ -76,7 +75,7 @@ public final class Progress {
         }
         stopping(status, reached);
         if (reached >= PROVING) {
-            once(
+            printer.once(
                     "step 2",
                     () ->
                             terminal.step(
@@ -86,10 +85,14 @@ public final class Progress {
             askForCommands(status);
         }
         if (reached >= GRANTING) {
-            if (printed.contains("unreachable")) {
-                once("verified", () -> terminal.success(Outcome.message(status, "SourceStopped")));
+            if (printer.hasPrinted("unreachable")) {
+                printer.once(
+                        "verified",
+                        () -> terminal.success(Outcome.message(status, "SourceStopped")));
             }
-            once("released", () -> terminal.success("Locks released; " + dataLoss(status)));
+            printer.once(
+                    "released",
+                    () -> terminal.success("Locks released; " + DataLossText.sentence(status)));
         }
         if (reached >= REMOVING) {
             starting(status, reached);
@@ -99,25 +102,25 @@ public final class Progress {
     /** The commands can change if nodes fail or return while the operator is running them. */
     private void askForCommands(FailoverStatus status) {
         OperatorCommands commands = OperatorCommands.of(status);
-        once("operator " + commands.lines(), () -> commands.print(terminal));
+        printer.once("operator " + commands.lines(), () -> commands.print(terminal));
     }
 
     private void stopping(FailoverStatus status, int reached) {
         String source = source(status);
-        once("step 1", () -> terminal.step("Step 1: Stopping VMs on " + source));
+        printer.once("step 1", () -> terminal.step("Step 1: Stopping VMs on " + source));
         for (MemberProgress vm : members(status)) {
             if (vm.cluster().equals(source) && vm.state().equals("Stopped")) {
-                once(
+                printer.once(
                         "stopped " + vm.name(),
                         () -> terminal.success(vm.name() + " stopped" + took(vm)));
             }
         }
-        if (Outcome.reason(status, "SourceStopped").equals("P") && !printed.contains("step 2")) {
+        if (Outcome.reason(status, "SourceStopped").equals("P") && !printer.hasPrinted("step 2")) {
             // The intermediate states were missed, but all VMs have stopped by now.
             members(status)
                     .forEach(
                             vm ->
-                                    once(
+                                    printer.once(
                                             "stopped " + vm.name(),
                                             () -> terminal.success(vm.name() + " stopped")));
         }
@@ -127,7 +130,7 @@ public final class Progress {
                                 vm ->
                                         vm.cluster().equals(source)
                                                 && vm.state().equals("Unknown"))) {
-            once(
+            printer.once(
                     "unreachable",
                     () ->
                             terminal.warning(
@@ -139,42 +142,33 @@ public final class Progress {
 
     private void starting(FailoverStatus status, int reached) {
         String target = target(status);
-        once("step 3", () -> terminal.step("Step 3: Removing quorum taints on " + target));
+        printer.once("step 3", () -> terminal.step("Step 3: Removing quorum taints on " + target));
         if (reached < STARTING) {
             return;
         }
         String taints = Outcome.message(status, "TaintsRemoved");
-        once(
+        printer.once(
                 "taints",
                 () ->
                         terminal.success(
                                 "Taints removed"
                                         + (taints.isEmpty() ? " (none found)" : ": " + taints)));
-        once("step 4", () -> terminal.step("Step 4: Starting VMs on " + target));
+        printer.once("step 4", () -> terminal.step("Step 4: Starting VMs on " + target));
         for (MemberProgress vm : members(status)) {
             if (vm.cluster().equals(target) && !vm.state().equals("LeftBehind")) {
-                once("starting " + vm.name(), () -> terminal.success(vm.name() + " starting..."));
+                printer.once(
+                        "starting " + vm.name(),
+                        () -> terminal.success(vm.name() + " starting..."));
             }
         }
-        once("step 5", () -> terminal.step("Step 5: Monitoring startup"));
+        printer.once("step 5", () -> terminal.step("Step 5: Monitoring startup"));
         for (MemberProgress vm : members(status)) {
             if (vm.cluster().equals(target) && vm.state().equals("Running")) {
-                once(
+                printer.once(
                         "running " + vm.name(),
                         () -> terminal.success(vm.name() + " running" + took(vm)));
             }
         }
-    }
-
-    private void once(String line, Runnable print) {
-        if (printed.add(line)) {
-            print.run();
-        }
-    }
-
-    /** For example "Data loss: none". */
-    public static String dataLoss(FailoverStatus status) {
-        return DataLossText.sentence(status);
     }
 
     private static String took(MemberProgress vm) {
@@ -193,13 +187,5 @@ public final class Progress {
 
     private static List<MemberProgress> members(FailoverStatus status) {
         return Objects.requireNonNullElse(status.virtualMachines(), List.of());
-    }
-
-    /** The failover's duration in seconds, rounded up. */
-    public static long seconds(FailoverStatus status) {
-        return status.startedAt() == null || status.finishedAt() == null
-                ? 0
-                : Math.ceilDiv(
-                        Duration.between(status.startedAt(), status.finishedAt()).toMillis(), 1000);
     }
 }

@@ -5,6 +5,7 @@ import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
+import io.siterecovery.model.ReportPage;
 import io.siterecovery.pgctl.failover.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class RunAdvice {
                 .map(
                         seconds ->
                                 "Recovery time: "
-                                        + Timeline.duration(seconds)
+                                        + ReportPage.duration(seconds)
                                         + objective
                                                 .map(
                                                         limit ->
@@ -73,7 +74,8 @@ public final class RunAdvice {
                                                                                 ? ", within"
                                                                                 : ", over")
                                                                         + " the objective of "
-                                                                        + Timeline.duration(limit))
+                                                                        + ReportPage.duration(
+                                                                                limit))
                                                 .orElse(""));
     }
 

@@ -4,17 +4,15 @@ import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
-import io.siterecovery.model.ReportPage;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -33,11 +31,12 @@ public final class Timeline {
     private final Terminal terminal;
     private final String run;
     private final RecoveryRunSpec spec;
-    private final Set<String> printed = new HashSet<>();
+    private final ProgressPrinter printer;
     private Instant latest = Instant.MIN;
 
-    public Timeline(Terminal terminal, String run, RecoveryRunSpec spec) {
-        this.terminal = terminal;
+    public Timeline(ProgressPrinter printer, String run, RecoveryRunSpec spec) {
+        this.printer = printer;
+        this.terminal = printer.terminal();
         this.run = run;
         this.spec = spec;
     }
@@ -50,7 +49,7 @@ public final class Timeline {
         if (start == null) {
             return;
         }
-        if (printed.add("heading")) {
+        if (printer.isNew("heading")) {
             terminal.step(heading(status));
         }
         List<Line> lines = new ArrayList<>();
@@ -73,7 +72,7 @@ public final class Timeline {
                         .thenComparing(line -> !line.key().endsWith("HELD"))
                         .thenComparing(line -> !line.key().equals("commit")));
         for (Line line : lines) {
-            if (printed.add(line.key())) {
+            if (printer.isNew(line.key())) {
                 latest = line.at().isAfter(latest) ? line.at() : latest;
                 long seconds = Math.max(0, Duration.between(start, latest).toSeconds());
                 terminal.sentence(
@@ -236,8 +235,7 @@ public final class Timeline {
                         .filter(step -> step.state() == StepState.RUNNING)
                         .map(Step::name)
                         .toList();
-        String doing =
-                (status.message() == null ? "waiting for the control plane" : status.described());
+        String doing = (status.message() == null ? ProgressPrinter.NO_STATUS : status.described());
         return active.isEmpty()
                 ? doing
                 : "%s (%s)"
@@ -246,10 +244,5 @@ public final class Timeline {
                                 active.size() > MAX_ACTIVE_NAMES
                                         ? active.size() + " groups left"
                                         : String.join(", ", active));
-    }
-
-    /** Such as 42s, 3m05s or 1h00m10s. */
-    public static String duration(long seconds) {
-        return ReportPage.duration(seconds);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +22,8 @@ class ProgressTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-    private final Progress progress = new Progress(Terminal.plain(stream, stream), 30);
+    private final Progress progress =
+            new Progress(new ProgressPrinter(Terminal.plain(stream, stream)), 30);
 
     @Test
     void prints_a_planned_failover_in_the_five_documented_steps() throws IOException {
@@ -54,7 +56,7 @@ class ProgressTest {
         List<String> all = out.toString(StandardCharsets.UTF_8).lines().toList();
         out.reset();
         FailoverStatus last = recorded("planned").getLast();
-        new Progress(Terminal.plain(stream, stream), 30).accept(last);
+        new Progress(new ProgressPrinter(Terminal.plain(stream, stream)), 30).accept(last);
         assertThat(out.toString(StandardCharsets.UTF_8).lines().toList())
                 .containsExactlyInAnyOrderElementsOf(
                         all.stream()

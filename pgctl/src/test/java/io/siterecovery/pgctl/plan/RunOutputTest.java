@@ -9,6 +9,7 @@ import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ReportPage;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.RunReport;
+import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,7 +50,8 @@ class RunOutputTest {
 
     @Test
     void the_timeline_prints_each_change_once_and_in_order() {
-        Timeline timeline = new Timeline(terminal, "shop-1", spec("type: planned"));
+        Timeline timeline =
+                new Timeline(new ProgressPrinter(terminal), "shop-1", spec("type: planned"));
         RecoveryRunStatus stopping =
                 status(
                         STARTED
