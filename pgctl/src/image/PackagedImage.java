@@ -292,11 +292,11 @@ final class PackagedImage {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         Process process = builder.start();
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        process.getInputStream().transferTo(said);
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        process.getInputStream().transferTo(output);
         if (process.waitFor() != 0) {
             throw new IllegalStateException(
-                    command[0] + " failed: " + said.toString(StandardCharsets.UTF_8));
+                    command[0] + " failed: " + output.toString(StandardCharsets.UTF_8));
         }
     }
 

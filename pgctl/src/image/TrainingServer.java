@@ -65,21 +65,21 @@ record TrainingServer(HttpsServer server) implements AutoCloseable {
                 new HttpsConfigurator(tls) {
                     @Override
                     public void configure(HttpsParameters parameters) {
-                        SSLParameters asked = tls.getDefaultSSLParameters();
-                        asked.setNeedClientAuth(true);
-                        parameters.setSSLParameters(asked);
+                        SSLParameters required = tls.getDefaultSSLParameters();
+                        required.setNeedClientAuth(true);
+                        parameters.setSSLParameters(required);
                     }
                 });
         server.createContext(
                 "/",
                 exchange -> {
-                    byte[] answer =
-                            answer(exchange.getRequestURI().getPath())
+                    byte[] response =
+                            response(exchange.getRequestURI().getPath())
                                     .getBytes(StandardCharsets.UTF_8);
                     exchange.getResponseHeaders().add("Content-Type", "application/json");
-                    exchange.sendResponseHeaders(200, answer.length);
+                    exchange.sendResponseHeaders(200, response.length);
                     try (var body = exchange.getResponseBody()) {
-                        body.write(answer);
+                        body.write(response);
                     }
                 });
         server.start();
@@ -127,7 +127,7 @@ record TrainingServer(HttpsServer server) implements AutoCloseable {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String answer(String path) {
+    private static String response(String path) {
         return path.endsWith("protectiongroups")
                 ? GROUPS
                 : path.endsWith("protectionzones") ? ZONES : "{\"kind\": \"List\", \"items\": []}";

@@ -1,11 +1,40 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.model.Release;
+import io.siterecovery.pgctl.cli.ExitCodes;
+import io.siterecovery.pgctl.cli.GroupKind;
+import io.siterecovery.pgctl.cli.UsageError;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.config.ConfigCommand;
+import io.siterecovery.pgctl.config.InitCommand;
+import io.siterecovery.pgctl.config.VersionCommand;
+import io.siterecovery.pgctl.deployment.DeploymentCommand;
+import io.siterecovery.pgctl.deployment.KubeconfigCommand;
+import io.siterecovery.pgctl.failover.CancelCommand;
+import io.siterecovery.pgctl.failover.FailbackCommand;
+import io.siterecovery.pgctl.failover.FailoverCommand;
+import io.siterecovery.pgctl.failover.ReprotectCommand;
+import io.siterecovery.pgctl.failover.WatchCommand;
+import io.siterecovery.pgctl.forcestart.ForceStartCommand;
+import io.siterecovery.pgctl.forcestart.UnfreezeCommand;
+import io.siterecovery.pgctl.get.DescribeCommand;
+import io.siterecovery.pgctl.get.GetCommand;
+import io.siterecovery.pgctl.group.AddCommand;
+import io.siterecovery.pgctl.group.CreateCommand;
+import io.siterecovery.pgctl.group.DeleteCommand;
+import io.siterecovery.pgctl.group.ProtectCommand;
+import io.siterecovery.pgctl.group.RemoveCommand;
+import io.siterecovery.pgctl.group.SyncCommand;
+import io.siterecovery.pgctl.group.ValidateCommand;
 import io.siterecovery.pgctl.output.JsonPath;
 import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Printable;
 import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.plan.PlanCommand;
+import io.siterecovery.pgctl.status.ExplainCommand;
+import io.siterecovery.pgctl.status.ShowStatusCommand;
+import io.siterecovery.pgctl.testfailover.TestCommand;
+import io.siterecovery.pgctl.testfailover.TestReportCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -44,7 +73,7 @@ public final class Pgctl implements Callable<Integer> {
 
     private static Map<String, Supplier<Callable<Integer>>> commands() {
         Map<String, Supplier<Callable<Integer>>> all = new LinkedHashMap<>();
-        all.put("status", StatusCommand::new);
+        all.put("status", ShowStatusCommand::new);
         all.put("failover", FailoverCommand::new);
         all.put("failback", FailbackCommand::new);
         all.put("plan", PlanCommand::new);
@@ -110,7 +139,7 @@ public final class Pgctl implements Callable<Integer> {
     static CommandLine withConverters(CommandLine parser) {
         return parser.setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(GroupKind.class, new GroupKind.Reader())
-                .registerConverter(OutputFormat.class, Pgctl::form)
+                .registerConverter(OutputFormat.class, Pgctl::format)
                 .registerConverter(
                         DeploymentCommand.ClusterArgument.class,
                         DeploymentCommand.ClusterArgument::read);
@@ -150,7 +179,7 @@ public final class Pgctl implements Callable<Integer> {
         return (command.getParent() == null ? "unknown command " : "unknown subcommand ") + first;
     }
 
-    private static OutputFormat form(String value) {
+    private static OutputFormat format(String value) {
         try {
             return OutputFormat.read(value);
         } catch (IllegalArgumentException e) {

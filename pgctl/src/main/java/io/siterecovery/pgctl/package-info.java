@@ -1,4 +1,4 @@
-/** The command line: one class for each command. */
+/** The entry point, which lists the commands, and shell completion. */
 @NullMarked
 package io.siterecovery.pgctl;
 

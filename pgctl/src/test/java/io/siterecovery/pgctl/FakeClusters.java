@@ -11,7 +11,9 @@ import com.sun.net.httpserver.HttpServer;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.resource.GroupName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,24 +35,24 @@ import java.util.function.Function;
 import picocli.CommandLine;
 
 /** The clusters one (primary), two (DR) and three (quorum) as plain object stores. */
-final class FakeClusters implements AutoCloseable {
+public final class FakeClusters implements AutoCloseable {
 
     /** By cluster and path. */
-    final Map<String, ObjectNode> objects = new ConcurrentSkipListMap<>();
+    public final Map<String, ObjectNode> objects = new ConcurrentSkipListMap<>();
 
     /** Successful writes, such as {@code PUT one protectiongroups}. */
-    final List<String> writes = new CopyOnWriteArrayList<>();
+    public final List<String> writes = new CopyOnWriteArrayList<>();
 
-    final Set<String> down = ConcurrentHashMap.newKeySet();
+    public final Set<String> down = ConcurrentHashMap.newKeySet();
 
     /** Called with the key of each write before it is checked, to act as another client. */
-    volatile Consumer<String> beforeWrite = _ -> {};
+    public volatile Consumer<String> beforeWrite = _ -> {};
 
     private final Path folder;
     private final HttpServer server;
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
-    FakeClusters(Path folder) throws IOException {
+    public FakeClusters(Path folder) throws IOException {
         this.folder = folder;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::handle);
@@ -72,7 +74,7 @@ final class FakeClusters implements AutoCloseable {
     }
 
     /** Stores an object, and returns it for later changes. */
-    ObjectNode put(String cluster, ResourceKind kind, String id, String yaml) {
+    public ObjectNode put(String cluster, ResourceKind kind, String id, String yaml) {
         GroupName name = GroupName.of(id, "shop");
         String key = "/" + cluster + ApiServer.path(kind, name.namespace(), name.name());
         try {
@@ -92,25 +94,26 @@ final class FakeClusters implements AutoCloseable {
     }
 
     /** Hands the requests below a path to another server. */
-    void serve(String path, HttpHandler handler) {
+    public void serve(String path, HttpHandler handler) {
         server.createContext(path, handler);
     }
 
-    Connection connection() {
+    public Connection connection() {
         PrintStream out = new PrintStream(printed, true, UTF_8);
         printed.reset();
         return new Connection(folder, Terminal.plain(out, out));
     }
 
     /** Returns the exit code. */
-    int run(Function<Connection, Callable<Integer>> command, String... arguments) throws Exception {
+    public int run(Function<Connection, Callable<Integer>> command, String... arguments)
+            throws Exception {
         Callable<Integer> instance = command.apply(connection());
         Pgctl.withConverters(new CommandLine(instance)).parseArgs(arguments);
         return instance.call();
     }
 
     /** The output of the last command. */
-    String printed() {
+    public String printed() {
         return printed.toString(UTF_8);
     }
 
@@ -120,7 +123,7 @@ final class FakeClusters implements AutoCloseable {
         String method = exchange.getRequestMethod();
         try (exchange) {
             if (down.contains(parts[1])) {
-                answer(
+                respond(
                         exchange,
                         503,
                         ResourceJson.mapper().createObjectNode().put("message", "down"));
@@ -133,7 +136,7 @@ final class FakeClusters implements AutoCloseable {
                 if (code == 200) {
                     writes.add(method + " " + parts[1] + " " + parts[parts.length - 2]);
                 }
-                answer(exchange, code, body);
+                respond(exchange, code, body);
             }
         }
     }
@@ -150,7 +153,7 @@ final class FakeClusters implements AutoCloseable {
                 });
         boolean exists =
                 objects.containsKey(key) || !key.matches(".*/namespaces/[^/]+/[^/]+/[^/]+");
-        answer(exchange, exists ? 200 : 404, objects.getOrDefault(key, list));
+        respond(exchange, exists ? 200 : 404, objects.getOrDefault(key, list));
     }
 
     private int write(String method, String key, JsonNode body) {
@@ -170,7 +173,7 @@ final class FakeClusters implements AutoCloseable {
         return 200;
     }
 
-    static void answer(HttpExchange exchange, int code, JsonNode json) throws IOException {
+    public static void respond(HttpExchange exchange, int code, JsonNode json) throws IOException {
         byte[] body = json.toString().getBytes(UTF_8);
         exchange.sendResponseHeaders(code, body.length);
         exchange.getResponseBody().write(body);

@@ -173,8 +173,8 @@ public final class ApiServer {
         ObjectNode review = JsonNodeFactory.instance.objectNode();
         review.put("apiVersion", "authentication.k8s.io/v1").put("kind", "SelfSubjectReview");
         try {
-            JsonNode answer = create("/apis/authentication.k8s.io/v1/selfsubjectreviews", review);
-            return Optional.of(answer.at("/status/userInfo/username").asText())
+            JsonNode result = create("/apis/authentication.k8s.io/v1/selfsubjectreviews", review);
+            return Optional.of(result.at("/status/userInfo/username").asText())
                     .filter(name -> !name.isEmpty());
         } catch (Failure e) {
             return Optional.empty();
@@ -204,8 +204,8 @@ public final class ApiServer {
     }
 
     private JsonNode request(String method, String path, @Nullable JsonNode body, String accept) {
-        try (InputStream answer = send(method, path, body, timeout, accept)) {
-            return read(answer);
+        try (InputStream responseBody = send(method, path, body, timeout, accept)) {
+            return read(responseBody);
         } catch (JsonProcessingException e) {
             throw new Failure(
                     Failure.Kind.REFUSED,
@@ -252,7 +252,7 @@ public final class ApiServer {
                     || attempt == MAX_ATTEMPTS
                     || !pause.matches("\\d{1,9}")
                     || Long.parseLong(pause) > MAX_SECONDS) {
-                return answer(response, path);
+                return responseBody(response, path);
             }
             response.body().close();
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(Long.parseLong(pause)));
@@ -287,7 +287,8 @@ public final class ApiServer {
         }
     }
 
-    private InputStream answer(HttpResponse<InputStream> response, String path) throws IOException {
+    private InputStream responseBody(HttpResponse<InputStream> response, String path)
+            throws IOException {
         int code = response.code();
         date = response.header("Date");
         if (code < 300) {

@@ -66,13 +66,13 @@ final class ExecPlugin {
     private static JsonNode status(ProcessBuilder builder, String program, YamlMap exec) {
         try {
             Process process = builder.start();
-            String answer =
+            String credential =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int code = process.waitFor();
             if (code != 0) {
                 throw failed(program, "it exited with code " + code);
             }
-            return ResourceJson.mapper().readTree(answer).path("status");
+            return ResourceJson.mapper().readTree(credential).path("status");
         } catch (JsonProcessingException e) {
             throw failed(program, "it did not print an ExecCredential");
         } catch (IOException e) {

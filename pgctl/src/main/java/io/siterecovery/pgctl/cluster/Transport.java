@@ -48,7 +48,7 @@ final class Transport {
                         .followRedirects(false)
                         .proxy(proxy);
         if (config.getMasterUrl().startsWith(Config.HTTPS_PROTOCOL_PREFIX)) {
-            Tls.configure(client, config);
+            ClientTls.configure(client, config);
         } else {
             // OkHttp would otherwise read the public authorities.
             client.connectionSpecs(List.of(ConnectionSpec.CLEARTEXT));

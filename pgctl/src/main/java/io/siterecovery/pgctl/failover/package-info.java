@@ -1,4 +1,4 @@
-/** Watches a Failover and reports its progress and result. */
+/** The commands that start, watch and cancel a failover, and {@code reprotect}. */
 @NullMarked
 package io.siterecovery.pgctl.failover;
 

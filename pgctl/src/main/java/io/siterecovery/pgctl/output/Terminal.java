@@ -179,8 +179,8 @@ public final class Terminal {
             return false;
         }
         Keyboard.show(Printable.withColours(Printable.line(question)) + " [y/N]: ");
-        String answer = input.get().readLine().strip().toLowerCase(Locale.ROOT);
-        return answer.equals("y") || answer.equals("yes");
+        String reply = input.get().readLine().strip().toLowerCase(Locale.ROOT);
+        return reply.equals("y") || reply.equals("yes");
     }
 
     public String green(String text) {

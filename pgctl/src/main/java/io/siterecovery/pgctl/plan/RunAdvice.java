@@ -6,7 +6,7 @@ import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.ReportPage;
-import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.operation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +35,8 @@ public final class RunAdvice {
      *
      * @param command builds a command from its verb and options
      */
-    public static List<String> answers(RecoveryRunStatus status, BinaryOperator<String> command) {
+    public static List<String> decisionCommands(
+            RecoveryRunStatus status, BinaryOperator<String> command) {
         if (status.phase() != Phase.WAITING) {
             return List.of();
         }

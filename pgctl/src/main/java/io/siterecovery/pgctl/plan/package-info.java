@@ -1,4 +1,4 @@
-/** Presents recovery runs: the timeline, the exit code and the report. Pure. */
+/** The commands for RecoveryPlans and their runs. */
 @NullMarked
 package io.siterecovery.pgctl.plan;
 

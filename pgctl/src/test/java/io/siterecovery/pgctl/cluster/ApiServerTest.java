@@ -61,10 +61,10 @@ class ApiServerTest {
                 exchange -> {
                     boolean taken = requests.incrementAndGet() == 3;
                     exchange.getResponseHeaders().add("Retry-After", "0");
-                    answer(exchange, taken ? 201 : 429, taken ? "{\"made\":true}" : TOO_MANY);
+                    respond(exchange, taken ? 201 : 429, taken ? "{\"made\":true}" : TOO_MANY);
                 });
-        JsonNode order = JsonNodeFactory.instance.objectNode();
-        assertThat(api.create("/failovers", order).path("made").asBoolean()).isTrue();
+        JsonNode failover = JsonNodeFactory.instance.objectNode();
+        assertThat(api.create("/failovers", failover).path("made").asBoolean()).isTrue();
     }
 
     @Test
@@ -80,7 +80,7 @@ class ApiServerTest {
                 exchange -> {
                     requests.incrementAndGet();
                     exchange.getResponseHeaders().add("Retry-After", "600");
-                    answer(exchange, 429, TOO_MANY);
+                    respond(exchange, 429, TOO_MANY);
                 });
         assertThatThrownBy(() -> api.get("/")).hasMessageContaining("Too many requests");
         assertThat(requests).hasValue(1);
@@ -90,7 +90,8 @@ class ApiServerTest {
     @Test
     void a_write_gets_a_new_connection() {
         server.createContext(
-                "/", exchange -> answer(exchange, 200, "" + exchange.getRemoteAddress().getPort()));
+                "/",
+                exchange -> respond(exchange, 200, "" + exchange.getRemoteAddress().getPort()));
         JsonNode body = JsonNodeFactory.instance.objectNode();
 
         assertThat(List.of(api.get("/"), api.create("/", body), api.create("/", body)))
@@ -101,7 +102,7 @@ class ApiServerTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 307, 401, 408, 500, 503})
     void a_write_is_sent_once(int code) {
-        server.createContext("/version", exchange -> answer(exchange, 200, "{}"));
+        server.createContext("/version", exchange -> respond(exchange, 200, "{}"));
         server.createContext(
                 "/",
                 exchange -> {
@@ -111,7 +112,7 @@ class ApiServerTest {
                     if (code == 0) {
                         exchange.close();
                     } else {
-                        answer(exchange, code, "{}");
+                        respond(exchange, code, "{}");
                     }
                 });
         // Clients repeat requests on reused connections in particular.
@@ -143,8 +144,8 @@ class ApiServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"<html>", "{} {}", "{"})
-    void an_answer_that_is_not_json_is_reported(String text) {
-        server.createContext("/", exchange -> answer(exchange, 200, text));
+    void a_response_that_is_not_json_is_reported(String text) {
+        server.createContext("/", exchange -> respond(exchange, 200, text));
 
         assertThatThrownBy(() -> api.get("/")).hasMessageContaining("did not return JSON");
     }
@@ -157,7 +158,7 @@ class ApiServerTest {
         server.createContext(
                 "/",
                 exchange ->
-                        answer(
+                        respond(
                                 exchange,
                                 200,
                                 ResourceJson.mapper()
@@ -183,7 +184,7 @@ class ApiServerTest {
     @Test
     void an_http_proxy_gets_the_request() {
         server.createContext(
-                "/", exchange -> answer(exchange, 200, "\"" + exchange.getRequestURI() + "\""));
+                "/", exchange -> respond(exchange, 200, "\"" + exchange.getRequestURI() + "\""));
         access.setHttpsProxy(access.getMasterUrl());
 
         assertThat(new ApiServer("dr", access, Duration.ofSeconds(10)).get("/version").asText())
@@ -216,7 +217,7 @@ class ApiServerTest {
     void a_problem_of_the_onboarding_api_keeps_its_field_and_its_faults() {
         String problem =
                 "{\"detail\":\"checks failed\",\"pointer\":\"/sites/0/kubeconfig\",\"faults\":[\"a\"]}";
-        server.createContext("/", exchange -> answer(exchange, 422, problem));
+        server.createContext("/", exchange -> respond(exchange, 422, problem));
 
         assertThatThrownBy(() -> api.get("/"))
                 .hasMessage("dr: sites[0].kubeconfig: checks failed\n- a")
@@ -240,10 +241,10 @@ class ApiServerTest {
                 exchange -> {
                     String query = String.valueOf(exchange.getRequestURI().getQuery());
                     if (query.contains("watch=true")) {
-                        answer(exchange, 200, "{\"type\":\"ERROR\",\"object\":{\"code\":410}}\n");
+                        respond(exchange, 200, "{\"type\":\"ERROR\",\"object\":{\"code\":410}}\n");
                     } else {
                         requests.incrementAndGet();
-                        answer(exchange, 200, "{\"metadata\":{\"resourceVersion\":\"5\"}}");
+                        respond(exchange, 200, "{\"metadata\":{\"resourceVersion\":\"5\"}}");
                     }
                 });
         ObjectWatch watch = new ObjectWatch(api, ResourceKind.FAILOVER, "ns", "move");
@@ -251,7 +252,7 @@ class ApiServerTest {
         assertThat(requests.get()).isBetween(1, 3);
     }
 
-    private static void answer(HttpExchange exchange, int code, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int code, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.sendResponseHeaders(code, body.length);

@@ -35,7 +35,7 @@ class GuestLogTest {
     }
 
     @Test
-    void a_cut_line_claims_no_more_than_was_written() {
+    void a_truncated_line_reports_no_more_than_was_written() {
         assertThat(GuestLog.of("found 120 missing 0\nwrote 121\nwrote 12").lastWrite())
                 .isEqualTo(121);
         assertThat(GuestLog.of("found 120 miss")).isEqualTo(GuestLog.EMPTY);

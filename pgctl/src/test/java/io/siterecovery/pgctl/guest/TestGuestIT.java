@@ -87,7 +87,7 @@ class TestGuestIT {
     }
 
     @Test
-    void a_guest_that_cannot_read_its_ring_says_so_and_writes_nothing() throws Exception {
+    void a_guest_that_cannot_read_its_ring_reports_it_and_writes_nothing() throws Exception {
         GuestLog log = boot(failingOnce("read_aio"), _ -> false);
 
         assertThat(log.unreadable()).isTrue();

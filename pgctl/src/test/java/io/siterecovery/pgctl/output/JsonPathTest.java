@@ -39,7 +39,7 @@ class JsonPathTest {
                 "name: {.items[0].metadata.name}{\"\\t\"}! | name: a\t!",
                 "<{.items[0].nothing.there}> | <>",
             })
-    void answers_as_kubectl_does(String template, String expected) throws Exception {
+    void evaluates_templates_as_kubectl_does(String template, String expected) throws Exception {
         assertThat(JsonPath.fill(template, list())).isEqualTo(expected);
     }
 

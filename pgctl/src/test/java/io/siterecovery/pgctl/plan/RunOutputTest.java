@@ -91,13 +91,13 @@ class RunOutputTest {
             planned   | phase: Stopping                    | 5
             planned   | phase: Waiting                     | 6
             """)
-    void the_exit_code_tells_what_became_of_production(String type, String status, int code) {
+    void the_exit_code_reflects_the_state_of_production(String type, String status, int code) {
         assertThat(RunAdvice.outcome(spec("type: " + type), status("{" + status + "}")).code())
                 .isEqualTo(code);
     }
 
     @Test
-    void the_report_says_what_the_run_does_not_show() {
+    void the_report_lists_what_the_run_has_not_verified() {
         RunReport report = report("type: planned");
         assertThat(report.rto()).isEqualTo(new RunReport.Rto(60, 99L, false, false));
         assertThat(report.dataLoss()).isEqualTo("Unknown");

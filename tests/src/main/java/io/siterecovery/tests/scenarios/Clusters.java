@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.Kubeconfig;
+import io.siterecovery.pgctl.cluster.UserKubeconfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +94,7 @@ final class Clusters {
     private synchronized ApiServer api(String name, Path kubeconfig) {
         Login login = logins.get(name);
         if (login == null || login.at().plus(LOGIN_AGE).isBefore(Instant.now())) {
-            var access = Kubeconfig.read(List.of(kubeconfig)).access(null);
+            var access = UserKubeconfig.read(List.of(kubeconfig)).access(null);
             login = new Login(new ApiServer(name, access, REQUEST_TIMEOUT), Instant.now());
             logins.put(name, login);
         }

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.scenarios;
 
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.Kubeconfig;
+import io.siterecovery.pgctl.cluster.UserKubeconfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ final class Pgctl {
     void requireKubeconfigs() {
         for (Path link : links) {
             try {
-                Kubeconfig.read(List.of(link)).access(null);
+                UserKubeconfig.read(List.of(link)).access(null);
             } catch (Failure e) {
                 throw Failure.configuration(
                         e.sentence()

@@ -1,0 +1,226 @@
+package io.siterecovery.pgctl.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.cli.Seconds;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.connection.Connection;
+import io.siterecovery.pgctl.connection.Site;
+import io.siterecovery.pgctl.operation.FailoverLocation;
+import io.siterecovery.pgctl.operation.Outcome;
+import io.siterecovery.pgctl.output.ProgressPrinter;
+import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.resource.Group;
+import io.siterecovery.pgctl.resource.GroupName;
+import io.siterecovery.pgctl.resource.Groups;
+import io.siterecovery.pgctl.resource.UserRequests;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code pgctl reprotect}: shows the diverged data, asks for confirmation, and starts the repair.
+ */
+@Command(
+        name = "reprotect",
+        description =
+                "Reconnect StandAlone DRBD replicas, for example after a split brain, or resync replicas that differ. Keeps the active site's data.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:The replicas are connected and DRBD is resyncing them.",
+            "1:The repair was refused, or the replicas did not connect.",
+            "2:Invalid command line.",
+            "5:Timed out waiting. The repair continues."
+        })
+public final class ReprotectCommand implements Callable<Integer> {
+
+    /** Longer than the control plane waits for the replicas. */
+    private static final int DEFAULT_TIMEOUT_SECONDS = 150;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "GROUP",
+            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
+    private String name = "";
+
+    @Option(names = "--discard", description = "Discard the diverged data at the standby site.")
+    private boolean discard;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt.")
+    private boolean yes;
+
+    @Option(names = "--accept-loss", description = "Same as --yes.")
+    private boolean acceptLoss;
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason to record in the audit trail.")
+    private @Nullable String reason;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            converter = Seconds.class,
+            description = "How long to wait (default: 150). The repair continues after a timeout.")
+    private int timeout = DEFAULT_TIMEOUT_SECONDS;
+
+    @Mixin private final Connection clusters = new Connection();
+
+    @Override
+    public Integer call() {
+        Terminal terminal = clusters.terminal();
+        GroupName id = GroupName.of(name, clusters.namespace());
+        Site site = site(id);
+        Group group = Groups.read(site, id);
+        String active = group.activeSite();
+        if (active == null) {
+            throw new Failure(
+                    Failure.Kind.REFUSED,
+                    id
+                            + " has no active site, so pgctl cannot tell which data to keep. For details, run: pgctl status");
+        }
+        if (!group.reason("Reprotecting").equals("StandAlone") && !group.replicasDiffer()) {
+            terminal.success(
+                    "Nothing to repair: no replica of "
+                            + id
+                            + " is StandAlone or waits for an approval");
+            return 0;
+        }
+        Map<String, DivergedData> diverged = diverged(group);
+        if (!diverged.isEmpty() && !isApproved(terminal, group, active, diverged)) {
+            return Outcome.REFUSED.code();
+        }
+        List<String> ids =
+                diverged.values().stream().flatMap(data -> data.ids().stream()).distinct().toList();
+        FailoverLocation location = FailoverLocation.of(site, group);
+        String failover =
+                location.create(
+                        UserRequests.generateName(id.name(), "reprotect"),
+                        new FailoverSpec(
+                                id.name(),
+                                null,
+                                active,
+                                null,
+                                null,
+                                reason,
+                                null,
+                                null,
+                                null,
+                                new FailoverSpec.Reprotect(ids)),
+                        clusters.settings());
+        return follow(terminal, location, failover);
+    }
+
+    /** Picks the newest epoch, because a site that has just returned may report a stale status. */
+    private Site site(GroupName id) {
+        return clusters.workloads().stream()
+                .flatMap(
+                        site -> Groups.find(site, id).map(group -> Map.entry(site, group)).stream())
+                .max(Comparator.comparingLong(observed -> observed.getValue().epoch()))
+                .map(Map.Entry::getKey)
+                .orElseThrow(
+                        () ->
+                                new Failure(
+                                        Failure.Kind.NOT_FOUND,
+                                        Groups.notFoundMessage(clusters, id)));
+    }
+
+    private static Map<String, DivergedData> diverged(Group group) {
+        Map<String, DivergedData> byVm = new LinkedHashMap<>();
+        for (JsonNode vm : group.resource().at("/status/virtualMachines")) {
+            if (vm.hasNonNull("divergence")) {
+                byVm.put(
+                        vm.path("name").asText(),
+                        ResourceJson.read("divergence", vm.get("divergence"), DivergedData.class));
+            }
+        }
+        return byVm;
+    }
+
+    private boolean isApproved(
+            Terminal terminal, Group group, String active, Map<String, DivergedData> diverged) {
+        GroupName id = group.groupName();
+        boolean differ = group.replicasDiffer();
+        terminal.warning(
+                differ
+                        ? "Replicas of %s differ from the disks that the VMs use. If those are corrupt, these are the only good copies"
+                                .formatted(id)
+                        : "Split brain in %s: these VMs have data that %s, the active site, does not have"
+                                .formatted(id, active));
+        diverged.forEach(
+                (vm, data) ->
+                        terminal.println(
+                                "  " + vm + ": " + (differ ? amount(data) : described(data))));
+        terminal.println(
+                "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain %s)."
+                        .formatted(differ ? "ReplicasDiffer" : "Diverged"));
+        if (!discard) {
+            terminal.error(
+                    "pgctl: nothing was changed. To discard this data, run: pgctl reprotect %s -n %s --discard"
+                            .formatted(id.name(), id.namespace()));
+            return false;
+        }
+        boolean approved = yes || acceptLoss;
+        if (!approved && !terminal.interactive()) {
+            terminal.confirmationRequired("--yes");
+            return false;
+        }
+        return approved || terminal.confirm("Discard this data permanently?");
+    }
+
+    private static String amount(DivergedData data) {
+        Long bytes = data.bytes();
+        return (bytes == null ? "an unknown amount" : DataLossText.bytes(bytes))
+                + " on "
+                + String.join(", ", data.nodes());
+    }
+
+    static String described(DivergedData data) {
+        return "%s, written after %s%s"
+                .formatted(
+                        amount(data),
+                        data.since() == null ? "the replicas were last connected" : data.since(),
+                        data.until() == null
+                                ? "; the VM is still running there"
+                                : " and before " + data.until());
+    }
+
+    private int follow(Terminal terminal, FailoverLocation location, String failover) {
+        Optional<FailoverStatus> end;
+        try (ProgressPrinter printer = new ProgressPrinter(terminal, "repairing the replicas")) {
+            end =
+                    location.watch(failover)
+                            .untilEnd(_ -> {}, printer::update, Duration.ofSeconds(timeout));
+        }
+        if (end.isEmpty()) {
+            terminal.failure(
+                    "Timed out after %d s, but the repair continues. To check on it, run: pgctl status"
+                            .formatted(timeout));
+            return Outcome.TIMED_OUT.code();
+        }
+        String message = Objects.requireNonNullElse(end.get().message(), "");
+        if (!Outcome.isCompleted(end.get())) {
+            terminal.failure(message);
+            return Outcome.REFUSED.code();
+        }
+        terminal.success(message);
+        return 0;
+    }
+}
