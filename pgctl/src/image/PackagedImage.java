@@ -38,7 +38,11 @@ final class PackagedImage {
     /** The JVM does not cache classes in the formats before Java 6. */
     private static final int FIRST_CACHED = 50;
 
-    /** Replaying the training would compile methods that a command runs only a few times. */
+    /**
+     * Replaying the training would compile methods that a command runs only a few times. By
+     * default, reflection would generate method handles for the constructor of each record, which
+     * the cache does not keep.
+     */
     private static final List<String> OPTIONS =
             List.of(
                     "-XX:+UnlockDiagnosticVMOptions",
@@ -47,6 +51,7 @@ final class PackagedImage {
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
                     "-XX:-UsePerfData",
+                    "-Djdk.reflect.useNativeAccessorOnly=true",
                     "-Xmx256m");
 
     public static void main(String... arguments) throws Exception {
