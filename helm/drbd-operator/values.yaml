@@ -24,6 +24,7 @@ metadata:
   size: 1Gi
   storageClassName: ""
 
+metricsPort: 0
 ownObjectsPolicy: true
 memory: 256Mi
 cpu: 200m

@@ -59,6 +59,12 @@ spec:
               value: {{ .Values.ports.first | quote }}
             - name: LAST_PORT
               value: {{ .Values.ports.last | quote }}
+          {{- with .Values.metricsPort }}
+            - name: METRICS_PORT
+              value: {{ . | quote }}
+          ports:
+            - {name: metrics, containerPort: {{ . }}}
+          {{- end }}
           resources:
             requests: {cpu: {{ .Values.cpu }}, memory: {{ .Values.memory }}}
             limits: {memory: {{ .Values.memory }}}

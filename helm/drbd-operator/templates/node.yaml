@@ -55,6 +55,12 @@ spec:
               value: {{ .Values.syncRate.min | quote }}
             - name: MAX_SYNC_RATE
               value: {{ .Values.syncRate.max | quote }}
+          {{- with .Values.metricsPort }}
+            - name: METRICS_PORT
+              value: {{ . | quote }}
+          ports:
+            - {name: metrics, containerPort: {{ . }}}
+          {{- end }}
           resources:
             requests: {cpu: {{ .Values.cpu }}, memory: {{ .Values.memory }}}
             limits: {memory: {{ .Values.memory }}}

@@ -193,6 +193,10 @@ public final class Controller implements AutoCloseable {
                 .log(what);
     }
 
+    ReconcileFailures failures() {
+        return reconciler.failures();
+    }
+
     @Override
     public void close() {
         reconciler.close();

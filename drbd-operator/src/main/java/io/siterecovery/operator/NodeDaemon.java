@@ -118,10 +118,7 @@ public final class NodeDaemon implements AutoCloseable {
             } catch (RuntimeException e) {
                 // One volume's trouble must not hold up the others.
                 if (!isOutdated(e) && !Thread.currentThread().isInterrupted()) {
-                    log.atWarn()
-                            .addKeyValue("resource", placement.resource())
-                            .addKeyValue("reason", e.toString())
-                            .log("reconcile failed; retrying");
+                    failures().report(placement.resource(), e);
                 }
             }
         }
@@ -210,6 +207,10 @@ public final class NodeDaemon implements AutoCloseable {
     private static boolean isOutdated(RuntimeException e) {
         return e instanceof KubernetesClientException refused
                 && (refused.getCode() == HTTP_CONFLICT || refused.getCode() == HTTP_NOT_FOUND);
+    }
+
+    ReconcileFailures failures() {
+        return reconciler.failures();
     }
 
     @Override

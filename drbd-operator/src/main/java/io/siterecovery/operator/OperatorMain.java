@@ -11,11 +11,13 @@ import io.siterecovery.operator.core.HolderSettings;
 import io.siterecovery.operator.core.MetadataSettings;
 import io.siterecovery.operator.core.SyncRates;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,8 @@ public final class OperatorMain {
                             KUBELET_DIR            Default: /var/lib/kubelet
                             MIN_SYNC_RATE          MiB/s for a disk in use (default: 20)
                             MAX_SYNC_RATE          MiB/s for an idle disk (default: 100)
+
+            Both commands serve /metrics on METRICS_PORT (default: 0, which is off).
             """;
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -54,6 +58,7 @@ public final class OperatorMain {
 
     private static final int FIRST_PORT = 7000;
     private static final int LAST_PORT = 7999;
+    private static final int MAX_PORT = 65535;
 
     public static void main(String[] arguments) {
         String command = arguments.length == 1 ? arguments[0] : "";
@@ -61,13 +66,19 @@ public final class OperatorMain {
             switch (command) {
                 case "controller" -> {
                     ClusterPolicy policy = clusterPolicy(System.getenv());
-                    runUntilStopped(command, Controller.start(client(), policy, INTERVAL));
+                    Optional<InetSocketAddress> metrics = metricsAddress(System.getenv());
+                    Controller controller = Controller.start(client(), policy, INTERVAL);
+                    metrics.ifPresent(
+                            address -> MetricsServer.start(address, controller.failures()));
+                    runUntilStopped(command, controller);
                 }
                 case "node" -> {
                     NodeDaemon.Settings settings = nodeSettings(System.getenv());
-                    runUntilStopped(
-                            command,
-                            NodeDaemon.start(client(), new LocalCommands(MAX_COMMAND), settings));
+                    Optional<InetSocketAddress> metrics = metricsAddress(System.getenv());
+                    NodeDaemon daemon =
+                            NodeDaemon.start(client(), new LocalCommands(MAX_COMMAND), settings);
+                    metrics.ifPresent(address -> MetricsServer.start(address, daemon.failures()));
+                    runUntilStopped(command, daemon);
                 }
                 case "--help", "-h" -> System.out.print(USAGE);
                 default -> {
@@ -99,6 +110,18 @@ public final class OperatorMain {
                 new MetadataSettings(
                         metadataBytes(environment), environment.getOrDefault("METADATA_CLASS", ""));
         return new ClusterPolicy(holder, metadata, first, last);
+    }
+
+    /** Off by default, because the node process is privileged and uses the host's network. */
+    static Optional<InetSocketAddress> metricsAddress(Map<String, String> environment) {
+        String value = environment.getOrDefault("METRICS_PORT", "0");
+        if (!value.matches("\\d{1,5}") || Integer.parseInt(value) > MAX_PORT) {
+            throw new IllegalArgumentException(
+                    "METRICS_PORT is %s; set it to a port, or to 0 for no metrics"
+                            .formatted(value));
+        }
+        int port = Integer.parseInt(value);
+        return port == 0 ? Optional.empty() : Optional.of(new InetSocketAddress(port));
     }
 
     private static long metadataBytes(Map<String, String> environment) {

@@ -15,11 +15,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at one key at a time, whenever a watched object changes or the last look asks for it. */
+/** Reconciles one key at a time, when a watched object changes or a retry is due. */
 final class Reconciler implements AutoCloseable {
 
     interface Work {
-        /** Returns whether to look again after the interval even if nothing changes. */
+        /** Returns whether to reconcile again after the interval even if nothing changes. */
         boolean reconcile(String key);
     }
 
@@ -29,6 +29,7 @@ final class Reconciler implements AutoCloseable {
     private final ScheduledThreadPoolExecutor thread;
     private final Duration interval;
     private final Work work;
+    private final ReconcileFailures failures = new ReconcileFailures();
     private final List<SharedIndexInformer<?>> informers = new ArrayList<>();
 
     /** Each key is queued at most once for now and once for later. */
@@ -62,7 +63,7 @@ final class Reconciler implements AutoCloseable {
                 new ResourceEventHandler<T>() {
                     @Override
                     public void onAdd(T object) {
-                        keysOf.apply(object).forEach(Reconciler.this::look);
+                        keysOf.apply(object).forEach(Reconciler.this::enqueue);
                     }
 
                     @Override
@@ -85,7 +86,11 @@ final class Reconciler implements AutoCloseable {
         }
     }
 
-    void look(String key) {
+    ReconcileFailures failures() {
+        return failures;
+    }
+
+    void enqueue(String key) {
         queue(key, now, Duration.ZERO);
     }
 
@@ -114,10 +119,7 @@ final class Reconciler implements AutoCloseable {
                     || work.reconcile(key);
         } catch (RuntimeException e) {
             if (!thread.isShutdown()) {
-                log.atWarn()
-                        .addKeyValue("key", key)
-                        .addKeyValue("reason", e.toString())
-                        .log("reconcile failed; retrying");
+                failures.report(key, e);
             }
             return true;
         }

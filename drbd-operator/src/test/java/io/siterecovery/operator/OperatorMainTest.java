@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.siterecovery.operator.core.ClusterPolicy;
 import io.siterecovery.operator.core.HolderSettings;
 import io.siterecovery.operator.core.MetadataSettings;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -70,5 +71,14 @@ class OperatorMainTest {
         var settings =
                 OperatorMain.nodeSettings(Map.of("NODE_NAME", "n", "NODE_ADDRESS", "fd00::1"));
         assertThat(settings.endpoint(7000)).isEqualTo("[fd00::1]:7000");
+    }
+
+    @Test
+    void metrics_are_served_only_on_a_configured_port() {
+        assertThat(OperatorMain.metricsAddress(Map.of())).isEmpty();
+        assertThat(OperatorMain.metricsAddress(Map.of("METRICS_PORT", "9942")))
+                .contains(new InetSocketAddress(9942));
+        assertThatThrownBy(() -> OperatorMain.metricsAddress(Map.of("METRICS_PORT", "70000")))
+                .hasMessageContaining("METRICS_PORT is 70000");
     }
 }
