@@ -9,7 +9,7 @@ import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Follower;
 import io.siterecovery.platform.Granted;
-import io.siterecovery.platform.KubernetesCluster;
+import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Selector;
@@ -45,7 +45,7 @@ public final class Tenants {
     /** Startup mostly waits for I/O, so several can run per CPU alongside running deployments. */
     private static final int MAX_STARTS = 3 * Runtime.getRuntime().availableProcessors();
 
-    private final KubernetesCluster quorum;
+    private final KubernetesApi quorum;
     private final TenantSupervisor.Factory supervisors;
     private final TenantStartQueue startQueue = new TenantStartQueue(MAX_STARTS);
     private final Map<String, NamespaceSettings> settings = new HashMap<>();
@@ -83,7 +83,7 @@ public final class Tenants {
      * @param mode which deployments this instance may run
      */
     public Tenants(
-            KubernetesCluster quorum,
+            KubernetesApi quorum,
             PartitionAssignment.Mode mode,
             TenantSupervisor.Factory supervisors) {
         this.quorum = quorum;

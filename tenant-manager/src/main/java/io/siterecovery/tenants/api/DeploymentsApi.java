@@ -175,22 +175,28 @@ final class DeploymentsApi {
                     null,
                     blockers);
         }
-        ObjectNode marks = KubernetesJson.mapper().createObjectNode();
-        ObjectNode annotations = marks.withObject("/metadata/annotations");
-        annotations.put(DeploymentReconciler.REMOVE_NAMESPACE, "true");
-        if (force) {
-            annotations.put(DeploymentReconciler.FORCE_REMOVAL, "true");
-        } else if (!zone.get().at("/metadata/deletionTimestamp").isTextual()) {
-            // A tenant administrator may have set it beforehand.
-            annotations.putNull(DeploymentReconciler.FORCE_REMOVAL);
-        }
         String namespace = Manifests.namespaceOf(name);
         String zoneName = zone.get().at("/metadata/name").asText();
-        quorum.merge(ResourceKind.PROTECTION_ZONE, namespace, zoneName, marks);
+        quorum.merge(
+                ResourceKind.PROTECTION_ZONE, namespace, zoneName, removalPatch(zone.get(), force));
         quorum.delete(ResourceKind.PROTECTION_ZONE, zone.get(), Cause.REMOVAL_REQUESTED);
         ObjectNode view = known.afterWrite(name);
         view.put("phase", "Removing");
         return view;
+    }
+
+    /** The merge patch that tells the reconciler how to remove a deployment. */
+    static ObjectNode removalPatch(JsonNode zone, boolean force) {
+        ObjectNode patch = KubernetesJson.mapper().createObjectNode();
+        ObjectNode annotations = patch.withObject("/metadata/annotations");
+        annotations.put(DeploymentReconciler.REMOVE_NAMESPACE, "true");
+        if (force) {
+            annotations.put(DeploymentReconciler.FORCE_REMOVAL, "true");
+        } else if (!zone.at("/metadata/deletionTimestamp").isTextual()) {
+            // A tenant administrator may have set it beforehand.
+            annotations.putNull(DeploymentReconciler.FORCE_REMOVAL);
+        }
+        return patch;
     }
 
     ObjectNode preflight(String name) {

@@ -6,7 +6,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Follower;
-import io.siterecovery.platform.KubernetesCluster;
+import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Selector;
@@ -43,7 +43,7 @@ public final class Deployments {
     private static final int SITE_ID_LENGTH = 12;
     private static final String PREFIX = "dr-";
 
-    private final KubernetesCluster quorum;
+    private final KubernetesApi quorum;
     private final String platformNamespace;
     private final SortedMap<String, JsonNode> namespaces = new ConcurrentSkipListMap<>();
     private final SortedMap<String, JsonNode> zones = new ConcurrentSkipListMap<>();
@@ -54,7 +54,7 @@ public final class Deployments {
     private volatile boolean complete;
     private Runnable allKnown = () -> {};
 
-    Deployments(KubernetesCluster quorum, String platformNamespace) {
+    Deployments(KubernetesApi quorum, String platformNamespace) {
         this.quorum = quorum;
         this.platformNamespace = platformNamespace;
     }
