@@ -156,15 +156,12 @@ public final class DataLossText {
         }
         if (risk.lastContact() != null) {
             return of(
-                    new DataLoss(
-                            "Unknown",
-                            null,
-                            risk.since(),
-                            null,
-                            risk.bytes(),
-                            risk.lastContact(),
-                            null,
-                            null),
+                    FailoverStatusDataLossBuilder.builder()
+                            .verdict("Unknown")
+                            .since(risk.since())
+                            .countedBytes(risk.bytes())
+                            .lastContact(risk.lastContact())
+                            .build(),
                     today,
                     false);
         }

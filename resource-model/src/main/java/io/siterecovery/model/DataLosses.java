@@ -36,18 +36,19 @@ public final class DataLosses {
                 ofAll(lossy, DataLoss::lastContact).flatMap(DataLosses::together);
         // A group with a known loss rules out "none if the site lost power".
         boolean open = lossy.stream().allMatch(l -> l.measuredAt() == null && l.bytes() == null);
-        return new DataLoss(
-                lossy.isEmpty() ? "NoLoss" : bounds.isPresent() ? "Lossy" : "Unknown",
-                bounds.map(all -> all.stream().mapToLong(n -> n).sum()).orElse(null),
-                ofAll(lossy, DataLoss::since)
-                        .flatMap(all -> all.stream().min(Instant::compareTo))
-                        .orElse(null),
-                null,
-                counted == 0 ? null : counted,
-                contact.map(c -> new LastContact(c.cluster(), c.time(), c.inSync() && open))
-                        .orElse(null),
-                inFlightOnly ? DataLoss.IN_FLIGHT_ONLY : null,
-                null);
+        return FailoverStatusDataLossBuilder.builder()
+                .verdict(lossy.isEmpty() ? "NoLoss" : bounds.isPresent() ? "Lossy" : "Unknown")
+                .bytes(bounds.map(all -> all.stream().mapToLong(n -> n).sum()).orElse(null))
+                .since(
+                        ofAll(lossy, DataLoss::since)
+                                .flatMap(all -> all.stream().min(Instant::compareTo))
+                                .orElse(null))
+                .countedBytes(counted == 0 ? null : counted)
+                .lastContact(
+                        contact.map(c -> new LastContact(c.cluster(), c.time(), c.inSync() && open))
+                                .orElse(null))
+                .measurement(inFlightOnly ? DataLoss.IN_FLIGHT_ONLY : null)
+                .build();
     }
 
     /** The last contact of all these disks or groups; empty unless they were lost together. */

@@ -140,18 +140,9 @@ public record DrbdVolumeSpec(
 
     /** The same spec for a replica on one of these nodes; none stands for any. */
     public DrbdVolumeSpec on(List<String> accepted) {
-        return new DrbdVolumeSpec(
-                sourcePVC,
-                sizeBytes,
-                volumeMode,
-                storageClassName,
-                protocol,
-                role,
-                peer,
-                cutover,
-                backingPVC,
-                nodeId,
-                accepted.isEmpty() ? null : accepted.stream().limit(MAX_NODES).toList());
+        return DrbdVolumeSpecBuilder.builder(this)
+                .nodes(accepted.isEmpty() ? null : accepted.stream().limit(MAX_NODES).toList())
+                .build();
     }
 
     /** Whether the operator should open the frontend PVC. */

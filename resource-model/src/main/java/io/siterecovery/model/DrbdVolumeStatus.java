@@ -49,8 +49,7 @@ public record DrbdVolumeStatus(
                 @Nullable String endpoint) {
 
     /** The status before the first report of the operator. */
-    public static final DrbdVolumeStatus NONE =
-            new DrbdVolumeStatus(null, null, null, null, null, null, null, null, null, null, null);
+    public static final DrbdVolumeStatus NONE = DrbdVolumeStatusBuilder.builder().build();
 
     /** A status without the field that format 9 added. */
     public DrbdVolumeStatus(

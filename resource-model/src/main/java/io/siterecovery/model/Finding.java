@@ -63,8 +63,15 @@ public record Finding(
     public static Finding of(
             String severity, String reason, @Nullable Subject about, String message) {
         List<Subject> subjects = about == null ? List.of() : List.of(about);
-        return new Finding(
-                severity, reason, about, null, subjects, subjects.size(), message, List.of(), null);
+        return FindingBuilder.builder()
+                .severity(severity)
+                .reason(reason)
+                .about(about)
+                .subjects(subjects)
+                .count(subjects.size())
+                .message(message)
+                .details(List.of())
+                .build();
     }
 
     /** Identifies the finding within its deployment, for as long as it lasts. */
@@ -73,21 +80,19 @@ public record Finding(
     }
 
     public Finding withSince(@Nullable Instant start) {
-        return new Finding(
-                severity, reason, about, start, subjects, count, message, details, action);
+        return FindingBuilder.builder(this).since(start).build();
     }
 
     public Finding withSubjects(List<Subject> all) {
-        return new Finding(
-                severity, reason, about, since, all, all.size(), message, details, action);
+        return FindingBuilder.builder(this).subjects(all).count(all.size()).build();
     }
 
     public Finding withDetails(List<String> lines) {
-        return new Finding(severity, reason, about, since, subjects, count, message, lines, action);
+        return FindingBuilder.builder(this).details(lines).build();
     }
 
     public Finding withAction(@Nullable Action next) {
-        return new Finding(severity, reason, about, since, subjects, count, message, details, next);
+        return FindingBuilder.builder(this).action(next).build();
     }
 
     public record Subject(
@@ -176,25 +181,27 @@ public record Finding(
         }
 
         public static Action named(String type, @Nullable String name) {
-            return new Action(type, null, name, null, null, null);
+            return FindingActionBuilder.builder().type(type).name(name).build();
         }
 
         public static Action to(String type, String target) {
-            return new Action(type, target, null, null, null, null);
+            return FindingActionBuilder.builder().type(type).target(target).build();
         }
 
         public static Action emergencyTo(String type, String target, boolean confirm) {
-            return new Action(type, target, null, true, confirm, null);
+            return FindingActionBuilder.builder()
+                    .type(type)
+                    .target(target)
+                    .emergency(true)
+                    .confirm(confirm)
+                    .build();
         }
 
         public static Action run(List<ManualCommand> commands) {
-            return new Action(
-                    RUN_COMMANDS,
-                    null,
-                    null,
-                    null,
-                    null,
-                    commands.stream().distinct().limit(ManualCommand.MAX_LISTED).toList());
+            return FindingActionBuilder.builder()
+                    .type(RUN_COMMANDS)
+                    .commands(commands.stream().distinct().limit(ManualCommand.MAX_LISTED).toList())
+                    .build();
         }
     }
 }

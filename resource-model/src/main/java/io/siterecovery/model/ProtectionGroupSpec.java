@@ -239,21 +239,10 @@ public record ProtectionGroupSpec(
     }
 
     private ProtectionGroupSpec with(List<Member> members, @Nullable String state) {
-        return new ProtectionGroupSpec(
-                members,
-                state,
-                replicationPolicy,
-                paused,
-                priority,
-                driftPolicy,
-                vmPower,
-                testSchedule,
-                shutdown,
-                selector,
-                include,
-                keepAddresses,
-                dns,
-                rpoSeconds);
+        return ProtectionGroupSpecBuilder.builder(this)
+                .virtualMachines(members)
+                .desiredState(state)
+                .build();
     }
 
     /** A VM of the group. */
@@ -311,7 +300,7 @@ public record ProtectionGroupSpec(
 
         /** The same member in the given namespace. */
         public Member in(String other) {
-            return new Member(name, other, bootGroup, dependsOn, readiness, startTimeoutSeconds);
+            return ProtectionGroupSpecMemberBuilder.builder(this).namespace(other).build();
         }
     }
 

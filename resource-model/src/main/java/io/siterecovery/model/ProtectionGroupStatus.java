@@ -217,25 +217,7 @@ public record ProtectionGroupStatus(
     }
 
     public ProtectionGroupStatus withFindings(List<Finding> found) {
-        return new ProtectionGroupStatus(
-                observedGeneration,
-                state,
-                vmCount,
-                replication,
-                currentState,
-                replicationHealth,
-                syncState,
-                warnings,
-                activeCluster,
-                ownershipEpoch,
-                virtualMachines,
-                dataAtRisk,
-                conditions,
-                lastTest,
-                pastDataAtRisk,
-                unprotected,
-                planStage,
-                found);
+        return ProtectionGroupStatusBuilder.builder(this).findings(found).build();
     }
 
     public record DoubleRun(
@@ -404,17 +386,10 @@ public record ProtectionGroupStatus(
         }
 
         public VolumeStatus withStandby(String state, @Nullable Instant inSyncAt) {
-            return new VolumeStatus(
-                    pvc,
-                    drbdResource,
-                    volume,
-                    localDisk,
-                    peerDisk,
-                    replication,
-                    outOfSyncBytes,
-                    since,
-                    state,
-                    inSyncAt);
+            return ProtectionGroupStatusVolumeStatusBuilder.builder(this)
+                    .standby(state)
+                    .lastInSync(inSyncAt)
+                    .build();
         }
     }
 

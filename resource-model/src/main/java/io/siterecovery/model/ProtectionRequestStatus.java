@@ -90,7 +90,7 @@ public record ProtectionRequestStatus(
 
     /** The status before the first observation. */
     public static final ProtectionRequestStatus NONE =
-            new ProtectionRequestStatus(null, null, null, null, null, null, null, null, null);
+            ProtectionRequestStatusBuilder.builder().build();
 
     /** Returns a copy that enters the given phase and step now. */
     public ProtectionRequestStatus in(
@@ -127,17 +127,7 @@ public record ProtectionRequestStatus(
     }
 
     public ProtectionRequestStatus withSync(Sync progress) {
-        return new ProtectionRequestStatus(
-                phase,
-                message,
-                step,
-                since,
-                cluster,
-                stoppedGeneration,
-                observedGeneration,
-                disks,
-                conditions,
-                progress);
+        return ProtectionRequestStatusBuilder.builder(this).sync(progress).build();
     }
 
     public record Sync(
@@ -150,17 +140,12 @@ public record ProtectionRequestStatus(
             @Nullable String newMessage,
             @Nullable String newStep,
             @Nullable Instant newSince) {
-        return new ProtectionRequestStatus(
-                newPhase,
-                newMessage,
-                newStep,
-                newSince,
-                cluster,
-                stoppedGeneration,
-                observedGeneration,
-                disks,
-                conditions,
-                sync);
+        return ProtectionRequestStatusBuilder.builder(this)
+                .phase(newPhase)
+                .message(newMessage)
+                .step(newStep)
+                .since(newSince)
+                .build();
     }
 
     private ProtectionRequestStatus content(
@@ -169,17 +154,13 @@ public record ProtectionRequestStatus(
             @Nullable Long newObservedGeneration,
             @Nullable List<Disk> newDisks,
             @Nullable List<Condition> newConditions) {
-        return new ProtectionRequestStatus(
-                phase,
-                message,
-                step,
-                since,
-                newCluster,
-                newStoppedGeneration,
-                newObservedGeneration,
-                newDisks,
-                newConditions,
-                sync);
+        return ProtectionRequestStatusBuilder.builder(this)
+                .cluster(newCluster)
+                .stoppedGeneration(newStoppedGeneration)
+                .observedGeneration(newObservedGeneration)
+                .disks(newDisks)
+                .conditions(newConditions)
+                .build();
     }
 
     /**

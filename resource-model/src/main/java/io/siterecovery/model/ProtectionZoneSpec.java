@@ -253,60 +253,15 @@ public record ProtectionZoneSpec(
 
     /** A copy with other namespaces. */
     public ProtectionZoneSpec with(@Nullable List<String> others) {
-        return new ProtectionZoneSpec(
-                primary,
-                dr,
-                storageModel,
-                others,
-                failureResponse,
-                automaticDelaySeconds,
-                taintPolicy,
-                drbdTaints,
-                storageClassMappings,
-                timeouts,
-                linstor,
-                drbdActions,
-                testIsolation,
-                historyLimit,
-                networkMappings);
+        return ProtectionZoneSpecBuilder.builder(this).namespaces(others).build();
     }
 
     public ProtectionZoneSpec withDrbdActions(@Nullable String mode) {
-        return new ProtectionZoneSpec(
-                primary,
-                dr,
-                storageModel,
-                namespaces,
-                failureResponse,
-                automaticDelaySeconds,
-                taintPolicy,
-                drbdTaints,
-                storageClassMappings,
-                timeouts,
-                linstor,
-                mode,
-                testIsolation,
-                historyLimit,
-                networkMappings);
+        return ProtectionZoneSpecBuilder.builder(this).drbdActions(mode).build();
     }
 
     public ProtectionZoneSpec withHistoryLimit(@Nullable Integer limit) {
-        return new ProtectionZoneSpec(
-                primary,
-                dr,
-                storageModel,
-                namespaces,
-                failureResponse,
-                automaticDelaySeconds,
-                taintPolicy,
-                drbdTaints,
-                storageClassMappings,
-                timeouts,
-                linstor,
-                drbdActions,
-                testIsolation,
-                limit,
-                networkMappings);
+        return ProtectionZoneSpecBuilder.builder(this).historyLimit(limit).build();
     }
 
     /** Whether the control plane may ask node agents to run DRBD commands. */

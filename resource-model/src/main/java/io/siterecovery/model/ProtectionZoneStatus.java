@@ -107,61 +107,21 @@ public record ProtectionZoneStatus(
 
     /** A copy with other limits. */
     public ProtectionZoneStatus with(@Nullable List<LimitStatus> counted) {
-        return new ProtectionZoneStatus(
-                observedGeneration,
-                phase,
-                sites,
-                counted,
-                conditions,
-                namespaces,
-                verdicts,
-                dataAtRisk,
-                findings,
-                reportedAt);
+        return ProtectionZoneStatusBuilder.builder(this).limits(counted).build();
     }
 
     /** A copy with other namespaces. */
     public ProtectionZoneStatus having(@Nullable List<String> held) {
-        return new ProtectionZoneStatus(
-                observedGeneration,
-                phase,
-                sites,
-                limits,
-                conditions,
-                held,
-                verdicts,
-                dataAtRisk,
-                findings,
-                reportedAt);
+        return ProtectionZoneStatusBuilder.builder(this).namespaces(held).build();
     }
 
     /** A copy with a new history of the data at risk. */
     public ProtectionZoneStatus risking(@Nullable List<RiskStatus> past) {
-        return new ProtectionZoneStatus(
-                observedGeneration,
-                phase,
-                sites,
-                limits,
-                conditions,
-                namespaces,
-                verdicts,
-                past,
-                findings,
-                reportedAt);
+        return ProtectionZoneStatusBuilder.builder(this).dataAtRisk(past).build();
     }
 
     public ProtectionZoneStatus withFindings(@Nullable List<Finding> found, @Nullable Instant at) {
-        return new ProtectionZoneStatus(
-                observedGeneration,
-                phase,
-                sites,
-                limits,
-                conditions,
-                namespaces,
-                verdicts,
-                dataAtRisk,
-                found,
-                at);
+        return ProtectionZoneStatusBuilder.builder(this).findings(found).reportedAt(at).build();
     }
 
     public record RiskStatus(

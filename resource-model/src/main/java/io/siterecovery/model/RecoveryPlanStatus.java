@@ -70,31 +70,13 @@ public record RecoveryPlanStatus(
     }
 
     public RecoveryPlanStatus with(SiteRecovery part) {
-        return new RecoveryPlanStatus(
-                observedGeneration,
-                groupCount,
-                conditions,
-                forecast,
-                lastTestedAt,
-                history,
-                part,
-                estimateSeconds,
-                warnings,
-                groups);
+        return RecoveryPlanStatusBuilder.builder(this).siteRecovery(part).build();
     }
 
     public RecoveryPlanStatus withWarnings(List<String> found) {
-        return new RecoveryPlanStatus(
-                observedGeneration,
-                groupCount,
-                conditions,
-                forecast,
-                lastTestedAt,
-                history,
-                siteRecovery,
-                estimateSeconds,
-                found.isEmpty() ? null : found,
-                groups);
+        return RecoveryPlanStatusBuilder.builder(this)
+                .warnings(found.isEmpty() ? null : found)
+                .build();
     }
 
     public record SiteRecovery(

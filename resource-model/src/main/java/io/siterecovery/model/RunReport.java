@@ -148,44 +148,49 @@ public record RunReport(
         Long measured = status.rtoSeconds();
         boolean dryRun = Boolean.TRUE.equals(spec.dryRun());
         int version = Objects.requireNonNullElse(status.reportVersion(), 1);
-        return new RunReport(
-                version,
-                deployment,
-                run,
-                uid,
-                spec.plan(),
-                Objects.requireNonNullElse(spec.type(), RecoveryRunSpec.PLANNED),
-                dryRun,
-                spec.reason(),
-                status.requestedBy(),
-                status.sourceCluster(),
-                status.targetCluster(),
-                Objects.requireNonNull(status.state()),
-                Objects.requireNonNull(status.result()),
-                Objects.requireNonNullElse(status.message(), ""),
-                status.startedAt(),
-                status.outageSince(),
-                status.committedAt(),
-                status.finishedAt(),
-                new Rto(
-                        objective,
-                        measured,
-                        (objective == null || measured == null) ? null : measured <= objective,
-                        status.result() == Result.VERIFIED),
-                (dryRun || status.committedAt() == null)
-                        ? null
-                        : worstLoss(orEmpty(status.steps())),
-                ReportGaps.of(spec, status),
-                orEmpty(status.warnings()),
-                orEmpty(status.steps()),
-                orEmpty(status.earlierAttempts()),
-                orEmpty(status.decisions()),
-                orEmpty(status.suspended()),
-                status.plan(),
-                version == 1 ? null : status.failure(),
-                version == 1 ? null : orEmpty(status.outcomes()),
-                status.plans(),
-                (version > 1 && Boolean.TRUE.equals(spec.unattended())) ? true : null);
+        return RunReportBuilder.builder()
+                .reportVersion(version)
+                .deployment(deployment)
+                .run(run)
+                .uid(uid)
+                .planName(spec.plan())
+                .type(Objects.requireNonNullElse(spec.type(), RecoveryRunSpec.PLANNED))
+                .dryRun(dryRun)
+                .reason(spec.reason())
+                .requestedBy(status.requestedBy())
+                .sourceCluster(status.sourceCluster())
+                .targetCluster(status.targetCluster())
+                .state(Objects.requireNonNull(status.state()))
+                .result(Objects.requireNonNull(status.result()))
+                .message(Objects.requireNonNullElse(status.message(), ""))
+                .startedAt(status.startedAt())
+                .outageSince(status.outageSince())
+                .committedAt(status.committedAt())
+                .finishedAt(status.finishedAt())
+                .rto(
+                        new Rto(
+                                objective,
+                                measured,
+                                (objective == null || measured == null)
+                                        ? null
+                                        : measured <= objective,
+                                status.result() == Result.VERIFIED))
+                .dataLoss(
+                        (dryRun || status.committedAt() == null)
+                                ? null
+                                : worstLoss(orEmpty(status.steps())))
+                .notTested(ReportGaps.of(spec, status))
+                .warnings(orEmpty(status.warnings()))
+                .steps(orEmpty(status.steps()))
+                .earlierAttempts(orEmpty(status.earlierAttempts()))
+                .decisions(orEmpty(status.decisions()))
+                .suspended(orEmpty(status.suspended()))
+                .plan(status.plan())
+                .failure(version == 1 ? null : status.failure())
+                .outcomes(version == 1 ? null : orEmpty(status.outcomes()))
+                .plans(status.plans())
+                .unattended((version > 1 && Boolean.TRUE.equals(spec.unattended())) ? true : null)
+                .build();
     }
 
     @JsonIgnore

@@ -220,6 +220,7 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
     }
 
     private Report report() {
-        return Objects.requireNonNullElse(status.report(), new Report(null, null, null, null));
+        return Objects.requireNonNullElse(
+                status.report(), TestFailoverStatusReportBuilder.builder().build());
     }
 }

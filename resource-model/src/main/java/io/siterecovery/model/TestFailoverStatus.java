@@ -57,10 +57,7 @@ public record TestFailoverStatus(
                 @Nullable String orderedBy) {
 
     /** The status before the first observation. */
-    public static final TestFailoverStatus NONE =
-            new TestFailoverStatus(
-                    null, null, null, null, null, null, null, null, null, null, null, null, null,
-                    null);
+    public static final TestFailoverStatus NONE = TestFailoverStatusBuilder.builder().build();
 
     public TestFailoverStatus(
             @Nullable String phase,
@@ -164,21 +161,13 @@ public record TestFailoverStatus(
             @Nullable String newMessage,
             @Nullable Instant newFinishedAt,
             @Nullable Instant newRemovedAt) {
-        return new TestFailoverStatus(
-                newPhase,
-                newResult,
-                newMessage,
-                startedAt,
-                newFinishedAt,
-                newRemovedAt,
-                cluster,
-                writePause,
-                snapshot,
-                disks,
-                virtualMachines,
-                group,
-                report,
-                orderedBy);
+        return TestFailoverStatusBuilder.builder(this)
+                .phase(newPhase)
+                .result(newResult)
+                .message(newMessage)
+                .finishedAt(newFinishedAt)
+                .removedAt(newRemovedAt)
+                .build();
     }
 
     private TestFailoverStatus content(
@@ -187,21 +176,13 @@ public record TestFailoverStatus(
             @Nullable String newGroup,
             @Nullable Report newReport,
             @Nullable String newOrderedBy) {
-        return new TestFailoverStatus(
-                phase,
-                result,
-                message,
-                startedAt,
-                finishedAt,
-                removedAt,
-                cluster,
-                newPause,
-                snapshot,
-                disks,
-                newMachines,
-                newGroup,
-                newReport,
-                newOrderedBy);
+        return TestFailoverStatusBuilder.builder(this)
+                .writePause(newPause)
+                .virtualMachines(newMachines)
+                .group(newGroup)
+                .report(newReport)
+                .orderedBy(newOrderedBy)
+                .build();
     }
 
     /** The results of a test. */

@@ -2,11 +2,13 @@ package io.siterecovery.sitemanager;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.RunNames;
 import io.siterecovery.model.TestFailoverSpec;
+import io.siterecovery.model.TestFailoverSpecBuilder;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -60,16 +62,16 @@ final class FailoverRequests {
         String target = target(body);
         boolean dryRun = flag(body, "dryRun");
         FailoverSpec spec =
-                new FailoverSpec(
-                        group,
-                        text(body, "namespace"),
-                        target,
-                        flag(body, "emergency") ? "emergency" : null,
-                        flag(body, "force") ? true : null,
-                        text(body, "reason"),
-                        dryRun ? true : null,
-                        null,
-                        flag(body, "partial") ? "Allow" : null);
+                FailoverSpecBuilder.builder()
+                        .protectionGroup(group)
+                        .protectionGroupNamespace(text(body, "namespace"))
+                        .targetCluster(target)
+                        .failoverType(flag(body, "emergency") ? "emergency" : null)
+                        .force(flag(body, "force") ? true : null)
+                        .reason(text(body, "reason"))
+                        .dryRun(dryRun ? true : null)
+                        .partial(flag(body, "partial") ? "Allow" : null)
+                        .build();
         return newRequest(
                 ResourceKind.FAILOVER,
                 name(group, dryRun ? "dry-run" : "failover", now),
@@ -126,13 +128,11 @@ final class FailoverRequests {
         requireKnown(body, TEST_FIELDS);
         String group = group(body);
         TestFailoverSpec spec =
-                new TestFailoverSpec(
-                        new TestFailoverSpec.GroupReference(group, text(body, "namespace")),
-                        null,
-                        null,
-                        null,
-                        flag(body, "keep") ? "Manual" : "Automatic",
-                        null);
+                TestFailoverSpecBuilder.builder()
+                        .protectionGroupRef(
+                                new TestFailoverSpec.GroupReference(group, text(body, "namespace")))
+                        .cleanupPolicy(flag(body, "keep") ? "Manual" : "Automatic")
+                        .build();
         return newRequest(ResourceKind.TEST_FAILOVER, name(group, "test", now), user, spec);
     }
 

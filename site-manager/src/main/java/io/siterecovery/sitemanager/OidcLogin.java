@@ -61,17 +61,7 @@ final class OidcLogin {
             @Nullable SecretText clientSecret,
             String scopes,
             @Nullable Path authority,
-            @Nullable URI proxy) {
-
-        Issuer(
-                URI address,
-                String clientId,
-                @Nullable SecretText clientSecret,
-                String scopes,
-                @Nullable Path authority) {
-            this(address, clientId, clientSecret, scopes, authority, null);
-        }
-    }
+            @Nullable URI proxy) {}
 
     /**
      * The tokens from the issuer.

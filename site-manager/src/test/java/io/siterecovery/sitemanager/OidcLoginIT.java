@@ -72,6 +72,7 @@ class OidcLoginIT {
                         CLIENT,
                         SecretText.of("client-secret"),
                         "openid offline_access",
+                        null,
                         null);
         SiteManager manager =
                 new SiteManager(

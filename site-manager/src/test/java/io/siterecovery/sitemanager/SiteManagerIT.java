@@ -97,6 +97,7 @@ class SiteManagerIT {
                                         "site-manager",
                                         SecretText.of("client-secret"),
                                         "openid",
+                                        null,
                                         null),
                                 Map.of()));
         vertx.deployVerticle(

@@ -4,6 +4,7 @@ import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.model.DrbdVolumeStatus;
+import io.siterecovery.model.DrbdVolumeStatusBuilder;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -26,19 +27,15 @@ public record ReplicaStatus(Volume volume, Placement placement, String endpoint)
     /** The status of a volume without a node. It keeps what an earlier placement reported. */
     public static DrbdVolumeStatus unplaced(Volume volume, String phase, String message) {
         DrbdVolumeStatus before = volume.status();
-        return new DrbdVolumeStatus(
-                volume.generation(),
-                phase,
-                shortened(message),
-                before.drbdResource(),
-                before.frontendPVC(),
-                before.backingPVC(),
-                before.nodeName(),
-                null,
-                null,
-                null,
-                null,
-                before.endpoint());
+        return DrbdVolumeStatusBuilder.builder(before)
+                .observedGeneration(volume.generation())
+                .phase(phase)
+                .message(shortened(message))
+                .role(null)
+                .diskState(null)
+                .connection(null)
+                .outOfSyncBytes(null)
+                .build();
     }
 
     /** Whether two reports differ in more than the progress of a sync. */
@@ -98,38 +95,30 @@ public record ReplicaStatus(Volume volume, Placement placement, String endpoint)
     private DrbdVolumeStatus of(
             String phase, String message, Optional<Replica> replica, boolean prepared) {
         Optional<DrbdResourceState.Peer> peer = replica.flatMap(Replica::peer);
-        return new DrbdVolumeStatus(
-                volume.generation(),
-                phase,
-                message.isEmpty() ? null : shortened(message),
-                placement.resource(),
-                volume.frontendClaim(),
-                placement.backingClaim(),
-                placement.node(),
-                replica.map(r -> r.state().role().raw()).orElse(null),
-                replica.flatMap(Replica::device).map(d -> d.disk().raw()).orElse(null),
-                peer.map(p -> p.connection().raw()).orElse(null),
-                peer.flatMap(p -> p.volumes().stream().findFirst())
-                        .map(DrbdResourceState.PeerVolume::outOfSyncBytes)
-                        .orElse(null),
-                prepared || volume.wasPrepared() ? endpoint : null);
+        return DrbdVolumeStatusBuilder.builder()
+                .observedGeneration(volume.generation())
+                .phase(phase)
+                .message(message.isEmpty() ? null : shortened(message))
+                .drbdResource(placement.resource())
+                .frontendPVC(volume.frontendClaim())
+                .backingPVC(placement.backingClaim())
+                .nodeName(placement.node())
+                .role(replica.map(r -> r.state().role().raw()).orElse(null))
+                .diskState(replica.flatMap(Replica::device).map(d -> d.disk().raw()).orElse(null))
+                .connection(peer.map(p -> p.connection().raw()).orElse(null))
+                .outOfSyncBytes(
+                        peer.flatMap(p -> p.volumes().stream().findFirst())
+                                .map(DrbdResourceState.PeerVolume::outOfSyncBytes)
+                                .orElse(null))
+                .endpoint(prepared || volume.wasPrepared() ? endpoint : null)
+                .build();
     }
 
     private static DrbdVolumeStatus withoutProgress(DrbdVolumeStatus status) {
         Long left = status.outOfSyncBytes();
-        return new DrbdVolumeStatus(
-                status.observedGeneration(),
-                status.phase(),
-                status.message(),
-                status.drbdResource(),
-                status.frontendPVC(),
-                status.backingPVC(),
-                status.nodeName(),
-                status.role(),
-                status.diskState(),
-                status.connection(),
-                left == null ? null : Long.valueOf(Long.signum(left)),
-                status.endpoint());
+        return DrbdVolumeStatusBuilder.builder(status)
+                .outOfSyncBytes(left == null ? null : Long.valueOf(Long.signum(left)))
+                .build();
     }
 
     private static String shortened(String message) {

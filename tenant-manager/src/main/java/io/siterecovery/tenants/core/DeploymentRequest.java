@@ -3,6 +3,7 @@ package io.siterecovery.tenants.core;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneSpec.StorageClassMapping;
+import io.siterecovery.model.ProtectionZoneSpecBuilder;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.SecretText;
 import java.util.List;
@@ -95,20 +96,19 @@ public record DeploymentRequest(
     }
 
     public ProtectionZoneSpec zone(Map<Role, String> clusterIds) {
-        return new ProtectionZoneSpec(
-                        site(Role.PRIMARY, clusterIds),
-                        site(Role.DR, clusterIds),
-                        storageModel == null ? "linstor" : storageModel,
-                        namespaces,
-                        failureResponse == null ? "Manual" : failureResponse,
-                        automaticDelaySeconds,
-                        taintPolicy == null ? "Remove" : taintPolicy,
-                        null,
-                        storageClassMappings,
-                        timeouts,
-                        null,
-                        drbdActions)
-                .withHistoryLimit(historyLimit == null ? DEFAULT_HISTORY_LIMIT : historyLimit);
+        return ProtectionZoneSpecBuilder.builder()
+                .primary(site(Role.PRIMARY, clusterIds))
+                .dr(site(Role.DR, clusterIds))
+                .storageModel(storageModel == null ? "linstor" : storageModel)
+                .namespaces(namespaces)
+                .failureResponse(failureResponse == null ? "Manual" : failureResponse)
+                .automaticDelaySeconds(automaticDelaySeconds)
+                .taintPolicy(taintPolicy == null ? "Remove" : taintPolicy)
+                .storageClassMappings(storageClassMappings)
+                .timeouts(timeouts)
+                .drbdActions(drbdActions)
+                .historyLimit(historyLimit == null ? DEFAULT_HISTORY_LIMIT : historyLimit)
+                .build();
     }
 
     private ProtectionZoneSpec.Site site(Role role, Map<Role, String> clusterIds) {

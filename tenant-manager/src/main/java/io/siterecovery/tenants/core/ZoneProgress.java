@@ -2,6 +2,7 @@ package io.siterecovery.tenants.core;
 
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.ProtectionZoneStatusBuilder;
 import io.siterecovery.model.ZoneConditions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -117,16 +118,10 @@ public final class ZoneProgress {
 
     private static ProtectionZoneStatus with(
             ProtectionZoneStatus before, @Nullable String phase, List<Condition> conditions) {
-        return new ProtectionZoneStatus(
-                        before.observedGeneration(),
-                        phase,
-                        before.sites(),
-                        before.limits(),
-                        conditions,
-                        before.namespaces(),
-                        before.verdicts())
-                .risking(before.dataAtRisk())
-                .withFindings(before.findings(), before.reportedAt());
+        return ProtectionZoneStatusBuilder.builder(before)
+                .phase(phase)
+                .conditions(conditions)
+                .build();
     }
 
     /**

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.ProtectionZoneStatusBuilder;
 import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -125,7 +126,7 @@ record ZoneWrites(Quorum quorum, Clock clock) {
 
     static ProtectionZoneStatus status(JsonNode zone) {
         return ResourceJson.status(zone, ProtectionZoneStatus.class)
-                .orElse(new ProtectionZoneStatus(null, null, null, null, null, null));
+                .orElse(ProtectionZoneStatusBuilder.builder().build());
     }
 
     private void merge(JsonNode zone, ObjectNode patch) {
