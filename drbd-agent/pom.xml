@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>event-schemas</artifactId></dependency>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Only for the standalone process. Applications that embed the agent choose their own logger. -->

@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import io.siterecovery.common.Pem;
+import io.siterecovery.common.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -15,24 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
@@ -212,17 +204,8 @@ final class KubernetesCalls {
 
     /** The configured certificate authorities, or else those of the JVM. */
     private TrustManager[] authorities() throws IOException, GeneralSecurityException {
-        KeyStore store = null;
-        if (access.authorityFile().isPresent()) {
-            store = emptyStore();
-            for (Certificate authority : certificates(access.authorityFile().get())) {
-                store.setCertificateEntry("authority-" + store.size(), authority);
-            }
-        }
-        TrustManagerFactory factory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
+        Optional<Path> file = access.authorityFile();
+        return Pem.trustManagers(file.isPresent() ? read(file.get()) : null);
     }
 
     /** The client certificate; null if there is none. */
@@ -230,39 +213,11 @@ final class KubernetesCalls {
         if (access.certificateFile().isEmpty() || access.keyFile().isEmpty()) {
             return null;
         }
-        Certificate[] chain =
-                certificates(access.certificateFile().get()).toArray(Certificate[]::new);
-        char[] none = {};
-        KeyStore store = emptyStore();
-        store.setKeyEntry("client", key(access.keyFile().get()), none, chain);
-        KeyManagerFactory factory =
-                KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, none);
-        return factory.getKeyManagers();
+        return Pem.keyManagers(read(access.certificateFile().get()), read(access.keyFile().get()));
     }
 
-    /** Only held in memory. PKCS12 would spend 10,000 hash rounds on the key, twice per call. */
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        return store;
-    }
-
-    private static Collection<? extends Certificate> certificates(Path file)
-            throws IOException, GeneralSecurityException {
-        try (InputStream pem = Files.newInputStream(file)) {
-            return CertificateFactory.getInstance("X.509").generateCertificates(pem);
-        }
-    }
-
-    private static PrivateKey key(Path file) throws IOException, GeneralSecurityException {
-        String pem = Files.readString(file).replaceAll("-----[A-Z ]+-----|\\s", "");
-        PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem));
-        try {
-            return KeyFactory.getInstance("EC").generatePrivate(encoded);
-        } catch (InvalidKeySpecException notEc) {
-            return KeyFactory.getInstance("RSA").generatePrivate(encoded);
-        }
+    private static String read(Path file) throws IOException {
+        return SavedText.decode(Files.readAllBytes(file));
     }
 
     private static JsonNode json(byte[] body) {

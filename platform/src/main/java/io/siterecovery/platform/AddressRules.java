@@ -1,5 +1,6 @@
 package io.siterecovery.platform;
 
+import io.siterecovery.model.definition.AddressRange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -94,26 +95,23 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
         }
 
         boolean contains(byte[] address) {
-            if (address.length != network.size()) {
-                return false;
-            }
-            for (int bit = 0; bit < prefixBits; bit++) {
-                int mask = 0x80 >>> bit % Byte.SIZE;
-                if ((address[bit / Byte.SIZE] & mask) != (network.get(bit / Byte.SIZE) & mask)) {
-                    return false;
-                }
-            }
-            return true;
+            return address.length == network.size()
+                    && AddressRange.of(address, prefixBits)
+                            .equals(AddressRange.of(bytes(), prefixBits));
         }
 
-        @Override
-        public String toString() {
+        private byte[] bytes() {
             byte[] bytes = new byte[network.size()];
             for (int i = 0; i < bytes.length; i++) {
                 bytes[i] = network.get(i);
             }
+            return bytes;
+        }
+
+        @Override
+        public String toString() {
             try {
-                return InetAddress.getByAddress(bytes).getHostAddress() + "/" + prefixBits;
+                return InetAddress.getByAddress(bytes()).getHostAddress() + "/" + prefixBits;
             } catch (UnknownHostException e) {
                 throw new IllegalStateException(e);
             }

@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.siterecovery.model.Release;
 import io.siterecovery.platform.Configuration.Certificate;
+import io.siterecovery.platform.https.ServedCertificate;
 import io.siterecovery.sitemanager.Sessions.Session;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -15,8 +16,6 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
@@ -35,7 +34,7 @@ final class SiteManager extends VerticleBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteManager.class);
     private static final int MAX_HEADER_BYTES = 32 << 10;
-    private static final Duration RENEWAL = Duration.ofHours(1);
+
     private static final String SESSION = "session";
     private static final int MAX_PREFLIGHTS = 1_000;
 
@@ -164,7 +163,7 @@ final class SiteManager extends VerticleBase {
         Certificate files = settings.certificate();
         if (files != null) {
             // Browsers use HTTP/2 with TLS only. Without it, a browser has six connections.
-            options.setSsl(true).setUseAlpn(true).setKeyCertOptions(read(files));
+            new ServedCertificate(files).on(options).setUseAlpn(true);
         } else {
             LOG.warn("no certificate configured; tokens are sent over plain HTTP");
         }
@@ -175,23 +174,7 @@ final class SiteManager extends VerticleBase {
         return files == null
                 ? listening
                 : listening.onSuccess(
-                        server -> vertx.setPeriodic(RENEWAL.toMillis(), _ -> renew(server, files)));
-    }
-
-    private static PemKeyCertOptions read(Certificate files) {
-        return new PemKeyCertOptions()
-                .setCertPath(files.chain().toString())
-                .setKeyPath(files.key().toString());
-    }
-
-    private static void renew(HttpServer server, Certificate files) {
-        server.updateSSLOptions(new ServerSSLOptions().setKeyCertOptions(read(files)), true)
-                .onFailure(
-                        e ->
-                                LOG.atWarn()
-                                        .addKeyValue("reason", e.getMessage())
-                                        .log(
-                                                "failed to reload the TLS certificate; still using the previous one"));
+                        server -> new ServedCertificate(files).reloadPeriodically(vertx, server));
     }
 
     /** Rejects cross-origin writes, which would act on behalf of a logged-in user (CSRF). */

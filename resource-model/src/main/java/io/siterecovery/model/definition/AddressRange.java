@@ -28,14 +28,15 @@ public record AddressRange(BigInteger first, int prefixBits, int totalBits) {
         }
         int total = bytes.length * Byte.SIZE;
         int prefix = parts.group(2) == null ? total : Integer.parseInt(parts.group(2));
-        int host = total - prefix;
-        return host < 0
-                ? Optional.empty()
-                : Optional.of(
-                        new AddressRange(
-                                new BigInteger(1, bytes).shiftRight(host).shiftLeft(host),
-                                prefix,
-                                total));
+        return prefix > total ? Optional.empty() : Optional.of(of(bytes, prefix));
+    }
+
+    /** The range that shares its first bits with an address of 4 or 16 bytes. */
+    public static AddressRange of(byte[] address, int prefixBits) {
+        int total = address.length * Byte.SIZE;
+        int host = total - prefixBits;
+        return new AddressRange(
+                new BigInteger(1, address).shiftRight(host).shiftLeft(host), prefixBits, total);
     }
 
     /** One spelling for each address, so that texts can be compared. Other text is unchanged. */

@@ -1,17 +1,15 @@
 package io.siterecovery.tenants.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.Pem;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.Kubeconfig.Credential;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.tenants.core.CredentialLifetime;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Base64;
@@ -63,12 +61,7 @@ public final class CredentialReader {
 
     private static CredentialLifetime ofCertificate(String pem) {
         try {
-            X509Certificate certificate =
-                    (X509Certificate)
-                            CertificateFactory.getInstance("X.509")
-                                    .generateCertificate(
-                                            new ByteArrayInputStream(
-                                                    pem.getBytes(StandardCharsets.UTF_8)));
+            X509Certificate certificate = Pem.leaf(pem);
             return new CredentialLifetime(
                     Optional.of(certificate.getNotBefore().toInstant()),
                     Optional.of(certificate.getNotAfter().toInstant()));

@@ -13,6 +13,7 @@ import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesCluster;
+import io.siterecovery.platform.https.ServedCertificate;
 import io.siterecovery.platform.kafka.KafkaEvents;
 import io.siterecovery.platform.kubernetes.kubeconfig.QuorumAccess;
 import io.siterecovery.tenants.adapter.AgentHeartbeats;
@@ -37,7 +38,6 @@ import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -52,12 +52,6 @@ import org.slf4j.LoggerFactory;
 public final class TenantManager extends VerticleBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(TenantManager.class);
-
-    /**
-     * How often the certificate files are reloaded. Certificates are renewed days before they
-     * expire.
-     */
-    private static final Duration RENEWAL = Duration.ofHours(1);
 
     private static final String HELP =
             """
@@ -208,10 +202,7 @@ public final class TenantManager extends VerticleBase {
         }
         ServedCertificate certificate = new ServedCertificate(files);
         return listen(certificate.on(options), router)
-                .onSuccess(
-                        server ->
-                                vertx.setPeriodic(
-                                        RENEWAL.toMillis(), _ -> certificate.renew(server)));
+                .onSuccess(server -> certificate.reloadPeriodically(vertx, server));
     }
 
     private Future<HttpServer> listen(HttpServerOptions options, Router router) {

@@ -1,11 +1,9 @@
 package io.siterecovery.tenants.core;
 
+import io.siterecovery.common.Pem;
 import io.siterecovery.events.KafkaLogin;
 import io.siterecovery.model.SecretText;
-import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -56,13 +54,7 @@ public record KafkaCredential(Map<String, SecretText> secret) {
 
     private static String subject(String certificate) {
         try {
-            return CertificateFactory.getInstance("X.509")
-                                    .generateCertificate(
-                                            new ByteArrayInputStream(
-                                                    SecretText.of(certificate).bytes()))
-                            instanceof X509Certificate read
-                    ? read.getSubjectX500Principal().getName()
-                    : "";
+            return Pem.leaf(certificate).getSubjectX500Principal().getName();
         } catch (CertificateException e) {
             return "";
         }

@@ -1,5 +1,7 @@
 package io.siterecovery.platform.kubernetes.kubeconfig;
 
+import io.siterecovery.common.Pem;
+import io.siterecovery.common.SavedText;
 import io.siterecovery.model.PemKey;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Kubeconfig;
@@ -57,11 +59,12 @@ public final class KubeconfigReader {
                             + " bytes; reduce it to one context: kubectl config view --raw --flatten"
                             + " --minify > new.kubeconfig");
         }
-        String text = KubeconfigText.of(document);
+        String text = SavedText.decode(document);
         if (BASE64.matcher(text).matches()) {
-            text = KubeconfigText.of(Base64.getMimeDecoder().decode(text));
+            text = SavedText.decode(Base64.getMimeDecoder().decode(text));
         }
-        Section root = kubeconfig(StrictYaml.read(text));
+        // YAML does not accept tabs as indentation, and no value of a kubeconfig has one.
+        Section root = kubeconfig(StrictYaml.read(text.replace("\t", "  ")));
         Section context = root.entry("contexts", "context", currentContext(root));
         Section cluster = root.entry("clusters", "cluster", named(context, "cluster"));
         Section user = root.entry("users", "user", named(context, "user"));
@@ -254,7 +257,7 @@ public final class KubeconfigReader {
     private static String certificate(Section section, String key) throws Kubeconfig.Refused {
         String pem = pem(section, key);
         try {
-            if (!Tls.certificates(pem).isEmpty()) {
+            if (!Pem.certificates(pem).isEmpty()) {
                 return pem;
             }
         } catch (GeneralSecurityException e) {

@@ -1,5 +1,6 @@
 package io.siterecovery.platform.kubernetes.kubeconfig;
 
+import io.siterecovery.common.Pem;
 import io.siterecovery.platform.Kubeconfig;
 import java.io.IOException;
 import java.net.URI;
@@ -34,7 +35,7 @@ public final class QuorumAccess {
         }
         String authority = Files.readString(account.resolve("ca.crt"));
         try {
-            Tls.certificates(authority);
+            Pem.certificates(authority);
         } catch (GeneralSecurityException e) {
             throw new Kubeconfig.Refused(account.resolve("ca.crt") + " is not a PEM certificate");
         }

@@ -1,24 +1,33 @@
-package io.siterecovery.tenants.api;
+package io.siterecovery.platform.https;
 
 import io.siterecovery.platform.Configuration.Certificate;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The API's TLS certificate, which protects tokens and kubeconfigs in transit. Renewal replaces the
- * files, so they are reloaded periodically.
+ * A server's TLS certificate, which protects tokens and kubeconfigs in transit. Renewal replaces
+ * the files, so they are reloaded periodically.
  */
-record ServedCertificate(Certificate files) {
+public record ServedCertificate(Certificate files) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServedCertificate.class);
 
-    HttpServerOptions on(HttpServerOptions options) {
+    /** Certificates are renewed days before they expire. */
+    private static final Duration RELOAD_INTERVAL = Duration.ofHours(1);
+
+    public HttpServerOptions on(HttpServerOptions options) {
         return options.setSsl(true).setKeyCertOptions(read());
+    }
+
+    public void reloadPeriodically(Vertx vertx, HttpServer server) {
+        vertx.setPeriodic(RELOAD_INTERVAL.toMillis(), _ -> renew(server));
     }
 
     /**

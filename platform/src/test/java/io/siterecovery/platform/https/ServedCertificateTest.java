@@ -1,4 +1,4 @@
-package io.siterecovery.tenants.api;
+package io.siterecovery.platform.https;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
