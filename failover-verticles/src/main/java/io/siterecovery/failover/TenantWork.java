@@ -39,6 +39,7 @@ import io.siterecovery.failover.reachability.NetworkWatcher;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
 import io.siterecovery.failover.runtime.ChangeWindow;
+import io.siterecovery.failover.runtime.Debouncer;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -69,7 +70,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Wires a deployment's view to its capabilities and dispatches changes to them. Runs on the
@@ -83,6 +83,7 @@ public final class TenantWork {
     /** Debounce window: the writes for one group and their watch events arrive in bursts. */
     private static final Duration DEBOUNCE = Duration.ofMillis(20);
 
+    /** Changes that affect all groups arrive in bursts, for example when a site returns. */
     private static final Duration ALL_GROUPS_DELAY = Duration.ofMillis(250);
 
     /** Reconciling before the sites are listed would have to be repeated moments later. */
@@ -108,18 +109,17 @@ public final class TenantWork {
 
     private final ReconcileQueue<KubernetesApi> policyQueue;
     private final ReconcileLoop startup;
+    private final Debouncer delayedDispatch;
+    private final Debouncer allGroups;
+    private final Debouncer resync;
     private Set<Change> dirty = new LinkedHashSet<>();
     private boolean scheduled;
-    private boolean scheduledLater;
-    private boolean allGroupsScheduled;
     private boolean started;
 
     /**
      * Deadline until which the initial reconcile of all groups waits for the sites to be listed.
      */
     private Instant initialListDeadline = Instant.MIN;
-
-    private TenantExecutor.@Nullable Timer resync;
 
     /**
      * @param jitter randomizes retry delays
@@ -184,6 +184,9 @@ public final class TenantWork {
                         new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);
         startup = runtime.loop("startup", this::readOwnerships);
+        delayedDispatch = runtime.debouncer(this::dispatchDebounced);
+        allGroups = runtime.debouncer(this::enqueueAllGroups);
+        resync = runtime.debouncer(this::resync);
     }
 
     /** Handles a record from {@code dr-<d>.clusters}. */
@@ -218,7 +221,7 @@ public final class TenantWork {
         started = true;
         initialListDeadline = runtime.now().plus(INITIAL_LIST_TIMEOUT);
         sites().forEach(policyQueue::enqueue);
-        scheduleResync();
+        resync.schedule(RESYNC_INTERVAL);
         startup.enqueue();
     }
 
@@ -246,13 +249,8 @@ public final class TenantWork {
     public void close() {
         started = false;
         runtime.close();
-        if (resync != null) {
-            resync.cancel();
-        }
         capabilities.forEach(Capability::close);
         watches.close();
-        policyQueue.close();
-        startup.close();
     }
 
     /**
@@ -276,13 +274,9 @@ public final class TenantWork {
         return List.of(ports.primary(), ports.dr());
     }
 
-    private void scheduleResync() {
-        resync = executor.after(RESYNC_INTERVAL, this::resync);
-    }
-
     private void resync() {
         if (started) {
-            scheduleResync();
+            resync.schedule(RESYNC_INTERVAL);
             sites().forEach(policies::repair);
             views.dropCaches();
             Change everything = new Change.Everything();
@@ -322,9 +316,8 @@ public final class TenantWork {
         if (window.isZero()) {
             scheduled = true;
             executor.execute(this::dispatch);
-        } else if (!scheduledLater) {
-            scheduledLater = true;
-            executor.after(window, this::dispatchDebounced);
+        } else {
+            delayedDispatch.schedule(window);
         }
     }
 
@@ -352,7 +345,6 @@ public final class TenantWork {
     }
 
     private void dispatchDebounced() {
-        scheduledLater = false;
         if (!scheduled && !dirty.isEmpty()) {
             dispatch();
         }
@@ -383,7 +375,7 @@ public final class TenantWork {
         capabilities.forEach(capability -> capability.changed(batch));
         sites().stream().filter(this::hasStalePolicies).forEach(policyQueue::enqueue);
         if (everything) {
-            scheduleAllGroups();
+            allGroups.schedule(ALL_GROUPS_DELAY);
         }
     }
 
@@ -397,26 +389,14 @@ public final class TenantWork {
                 .isPresent();
     }
 
-    /**
-     * Enqueues every group, debounced: changes that affect all groups arrive in bursts, for example
-     * when a site becomes reachable again.
-     */
-    private void scheduleAllGroups() {
-        if (!allGroupsScheduled) {
-            allGroupsScheduled = true;
-            executor.after(ALL_GROUPS_DELAY, this::enqueueAllGroups);
-        }
-    }
-
     private void enqueueAllGroups() {
-        allGroupsScheduled = false;
         if (!started) {
             return;
         }
         if (runtime.now().isBefore(initialListDeadline)
                 && views.isBeingListed()
                 && !failovers.isAnyOpen()) {
-            scheduleAllGroups();
+            allGroups.schedule(ALL_GROUPS_DELAY);
             return;
         }
         views.retainOnly(views.groups());

@@ -14,6 +14,6 @@ public interface Capability {
     /** Enqueues a group without a known change. Called by the periodic resync. */
     default void enqueue(GroupId group) {}
 
-    /** Stops the capability. Another instance may run the deployment from now on. */
-    void close();
+    /** Releases watches and connections. The runtime has stopped the queues and loops by then. */
+    default void close() {}
 }

@@ -156,10 +156,6 @@ public final class Failovers implements Capability {
 
     @Override
     public void close() {
-
-        queue.close();
-        orphanedLocks.close();
-        measurements.close();
         leases.close();
     }
 

@@ -47,8 +47,7 @@ final class LossMeasurements {
     /** The figures of a replica become final with a heartbeat, which causes no event. */
     private static final Duration WHILE_RETURNING = Duration.ofSeconds(1);
 
-    private record Pending(
-            String uid, GroupId group, LossMeasurement measurement, Instant notBefore) {}
+    private record Pending(String uid, GroupId group, LossMeasurement measurement) {}
 
     private final TenantRuntime runtime;
     private final TenantView view;
@@ -95,10 +94,6 @@ final class LossMeasurements {
         }
     }
 
-    void close() {
-        queue.close();
-    }
-
     private void track(String name) {
         Optional<CustomResourceFact> failover =
                 store.cached(name).filter(LossMeasurements::awaitsMeasurement);
@@ -110,7 +105,7 @@ final class LossMeasurements {
         GroupId group = GroupId.parse(failover.get().status().at("/operation/group").asText());
         pending.merge(
                 name,
-                new Pending(uid, group, LossMeasurement.NEW, Instant.MIN),
+                new Pending(uid, group, LossMeasurement.NEW),
                 (known, fresh) -> known.uid().equals(uid) ? known : fresh);
         queue.enqueue(name);
     }
@@ -130,9 +125,6 @@ final class LossMeasurements {
         if (before == null || fact.isEmpty() || !runtime.isActive()) {
             return Optional.empty();
         }
-        if (now.isBefore(before.notBefore())) {
-            return Optional.of(before.notBefore());
-        }
         GroupObservation group = observer.group(before.group(), now);
         if (group.ownership().isEmpty()) {
             return Optional.empty();
@@ -147,13 +139,10 @@ final class LossMeasurements {
                         new ClusterId(String.valueOf(status.targetCluster())),
                         Objects.requireNonNullElse(status.finishedAt(), now));
         LossMeasurement next = before.measurement().observe(subject, group.replication(), now);
-        pending.put(
-                name,
-                new Pending(
-                        before.uid(),
-                        before.group(),
-                        next,
-                        next.isReturning() ? now : now.plus(MIN_INTERVAL)));
+        pending.put(name, new Pending(before.uid(), before.group(), next));
+        if (!next.isReturning()) {
+            queue.throttleUntil(name, now.plus(MIN_INTERVAL));
+        }
         Optional<DataLoss> result =
                 group.activeSite().filter(subject.source()::equals).isPresent()
                         ? Optional.of(LossMeasurement.missed(estimate))

@@ -62,10 +62,6 @@ final class OrphanedLocks {
                 .ifPresent(_ -> orphans.enqueue(group));
     }
 
-    void close() {
-        orphans.close();
-    }
-
     /**
      * Whether the operation no longer exists, or finished and left the group without an active
      * site.

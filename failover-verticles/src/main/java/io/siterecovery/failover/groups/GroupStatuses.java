@@ -161,11 +161,6 @@ final class GroupStatuses {
         }
     }
 
-    void close() {
-        reports.close();
-        writes.close();
-    }
-
     private Optional<Instant> reconcile(GroupId group) {
         DueStatus latest = dueStatuses.get(group);
         Instant now = runtime.now();

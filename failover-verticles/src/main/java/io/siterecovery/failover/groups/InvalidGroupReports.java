@@ -75,11 +75,6 @@ public final class InvalidGroupReports implements Capability {
         };
     }
 
-    @Override
-    public void close() {
-        loop.close();
-    }
-
     private Optional<Instant> reconcile() {
         List<Future<?>> running = new ArrayList<>();
         for (InvalidGroup invalid : invalidGroups.all()) {

@@ -99,11 +99,6 @@ public final class MemberRemovals implements Capability {
         queue.enqueue(group);
     }
 
-    @Override
-    public void close() {
-        queue.close();
-    }
-
     private Optional<Instant> reconcile(GroupId group) {
         if (views.isInOperation(group)) {
             return Optional.empty();

@@ -142,16 +142,6 @@ public final class ProtectionGroups implements Capability {
         statuses.enqueue(group);
     }
 
-    @Override
-    public void close() {
-        actions.close();
-        calls.close();
-        statuses.close();
-        repairs.close();
-        agents.close();
-        slowGroups.close();
-    }
-
     /**
      * Updates all statuses when the set of reporting node agents changes, because only their
      * reports count.

@@ -88,12 +88,6 @@ public final class ReplicaAffinities implements Capability {
         }
     }
 
-    @Override
-    public void close() {
-        groups.close();
-        leftOvers.close();
-    }
-
     private void enqueueLeftOvers(ClusterId site) {
         for (String namespace : view.namespaces(site.name(), ResourceKind.VIRTUAL_MACHINE)) {
             view.list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)

@@ -69,10 +69,6 @@ final class ReplicaRepairs {
         }
     }
 
-    void close() {
-        queue.close();
-    }
-
     private Optional<Instant> reconcile(GroupId group) {
         GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
         List<DrbdCommand> due = new DrbdRepairs(observed).due();

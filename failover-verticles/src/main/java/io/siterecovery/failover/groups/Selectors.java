@@ -72,8 +72,6 @@ public final class Selectors implements Capability {
     /** The groups with a selector, by namespace. */
     private final Map<String, Set<GroupId>> selecting = new HashMap<>();
 
-    private final Map<String, Instant> notBefore = new HashMap<>();
-
     public Selectors(DeploymentServices services, NamespaceWatches watches) {
         this.services = services;
         this.runtime = services.runtime();
@@ -119,11 +117,6 @@ public final class Selectors implements Capability {
         if (selecting.containsKey(group.namespace())) {
             queue.enqueue(group.namespace());
         }
-    }
-
-    @Override
-    public void close() {
-        queue.close();
     }
 
     private Optional<Original> original(GroupId group) {
@@ -199,9 +192,6 @@ public final class Selectors implements Capability {
 
     private Optional<Instant> reconcile(String namespace) {
         Instant now = runtime.now();
-        if (now.isBefore(notBefore.getOrDefault(namespace, now))) {
-            return Optional.ofNullable(notBefore.get(namespace));
-        }
         Map<GroupId, VmSelector> selectors = new LinkedHashMap<>();
         for (GroupId group : List.copyOf(selecting.getOrDefault(namespace, Set.of()))) {
             original(group)
@@ -214,7 +204,9 @@ public final class Selectors implements Capability {
                 namespace,
                 selectors.isEmpty() ? Set.of() : Set.of(ResourceKind.VIRTUAL_MACHINE),
                 (_, _) -> queue.enqueue(namespace));
-        notBefore.compute(namespace, (_, _) -> selectors.isEmpty() ? null : now.plus(MIN_INTERVAL));
+        if (!selectors.isEmpty()) {
+            queue.throttleUntil(namespace, now.plus(MIN_INTERVAL));
+        }
         // A group whose write is rejected must not keep the others from theirs.
         List<Future<?>> writes = new ArrayList<>();
         for (GroupId group : selectors.keySet()) {

@@ -127,7 +127,6 @@ public final class StartGuards implements Capability {
 
     @Override
     public void close() {
-        queue.close();
         List.copyOf(nextPass.values()).forEach(pass -> pass.tryFail("the deployment has stopped"));
     }
 

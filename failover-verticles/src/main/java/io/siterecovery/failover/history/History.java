@@ -19,7 +19,6 @@ import io.siterecovery.failover.core.request.HistoryPolicy.Entry;
 import io.siterecovery.failover.core.request.HistoryPolicy.Stored;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.ReconcileQueue;
-import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.CustomKind.Trait;
@@ -38,7 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +61,6 @@ public final class History implements Capability {
     /** Uids of entries that have to stay, so that each is read only once. */
     private final Set<String> kept = new HashSet<>();
 
-    private TenantExecutor.@Nullable Timer timer;
-
     public History(DeploymentServices services) {
         this.services = services;
         this.view = services.view();
@@ -76,32 +72,15 @@ public final class History implements Capability {
     public void changed(ChangeBatch batch) {
         Integer limit = services.tenant().zone().historyLimit();
         if (limit != null
-                && timer == null
                 && (batch.everything()
                         || batch.changes().stream().anyMatch(History::addsHistory))) {
-            timer =
-                    services.runtime()
-                            .executor()
-                            .after(
-                                    DELAY,
-                                    () -> {
-                                        timer = null;
-                                        queue.enqueue(limit);
-                                    });
+            queue.enqueueAfter(limit, DELAY);
         }
     }
 
     private static boolean addsHistory(Change change) {
         return change instanceof Change.Operation
                 || (change instanceof Change.Resource resource && resource.has(Trait.REQUEST));
-    }
-
-    @Override
-    public void close() {
-        if (timer != null) {
-            timer.cancel();
-        }
-        queue.close();
     }
 
     private Optional<Instant> reconcile(int limit) {

@@ -74,9 +74,4 @@ public final class MeasuredLosses implements Capability {
         }
         return Optional.empty();
     }
-
-    @Override
-    public void close() {
-        queue.close();
-    }
 }

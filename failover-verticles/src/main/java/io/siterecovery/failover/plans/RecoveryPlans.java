@@ -10,9 +10,9 @@ import io.siterecovery.failover.core.plan.KeptTestWarnings;
 import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.PlanReadiness;
 import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.runtime.Debouncer;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileQueue;
-import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.RecoveryPlanSpec;
@@ -42,7 +42,7 @@ public final class RecoveryPlans implements Capability {
     private final RunObserver observer;
     private final HookCheckCache hooks;
     private final ReconcileQueue<String> queue;
-    private TenantExecutor.@Nullable Timer timer;
+    private final Debouncer allPlans;
 
     /** Shared by the plans of one pass, because it resolves all of them. */
     private @Nullable PlanAssignment assignment;
@@ -55,6 +55,7 @@ public final class RecoveryPlans implements Capability {
         this.observer = new RunObserver(services, objects);
         this.hooks = new HookCheckCache(services);
         this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
+        this.allPlans = runtime.debouncer(this::enqueueAll);
     }
 
     @Override
@@ -79,25 +80,14 @@ public final class RecoveryPlans implements Capability {
                             || (change instanceof Change.Resource test
                                     && test.is(ResourceKind.TEST_FAILOVER));
         }
-        if (groupsChanged
-                && timer == null
-                && !objects.cached(ResourceKind.RECOVERY_PLAN).isEmpty()) {
-            timer = runtime.executor().after(DELAY, this::enqueueAll);
+        if (groupsChanged && !objects.cached(ResourceKind.RECOVERY_PLAN).isEmpty()) {
+            allPlans.schedule(DELAY);
         }
     }
 
     private void enqueueAll() {
-        timer = null;
         assignment = null;
         objects.cached(ResourceKind.RECOVERY_PLAN).keySet().forEach(queue::enqueue);
-    }
-
-    @Override
-    public void close() {
-        if (timer != null) {
-            timer.cancel();
-        }
-        queue.close();
     }
 
     private Optional<Instant> reconcile(String name) {

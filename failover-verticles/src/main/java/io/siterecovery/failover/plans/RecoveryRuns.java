@@ -40,7 +40,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +70,6 @@ public final class RecoveryRuns implements Capability {
 
     /** The unfinished runs, since finished ones may be kept for years. */
     private final Set<String> open = new LinkedHashSet<>();
-
-    /** The runs that are reconciled when their {@link ChangeWindow} ends. */
-    private final Set<String> collecting = new HashSet<>();
 
     /** The effects of each unfinished run, by its UID. */
     private final Map<String, RunEffects> effects = new HashMap<>();
@@ -122,18 +118,7 @@ public final class RecoveryRuns implements Capability {
     private void enqueueAfterWindow(String name) {
         int steps =
                 objects.cached(RUN, name).map(run -> run.status().path("steps").size()).orElse(0);
-        Duration window = ChangeWindow.of(steps);
-        if (window.isZero()) {
-            queue.enqueue(name);
-        } else if (collecting.add(name)) {
-            runtime.executor()
-                    .after(
-                            window,
-                            () -> {
-                                collecting.remove(name);
-                                queue.enqueue(name);
-                            });
-        }
+        queue.enqueueAfter(name, ChangeWindow.of(steps));
     }
 
     private void track(String name) {
@@ -155,11 +140,6 @@ public final class RecoveryRuns implements Capability {
         if (!RequestPolicy.hasEnded(decision)) {
             queue.enqueue(decision.spec().path("run").asText());
         }
-    }
-
-    @Override
-    public void close() {
-        queue.close();
     }
 
     private Optional<Instant> reconcile(String name) {

@@ -83,11 +83,6 @@ public final class ScheduledRuns implements Capability {
         }
     }
 
-    @Override
-    public void close() {
-        queue.close();
-    }
-
     private Optional<Instant> reconcile(String name) {
         CustomResourceFact plan = objects.cached(PLAN, name).orElse(null);
         if (plan == null || !plan.spec().has("testSchedule") || !services.runtime().isActive()) {

@@ -135,12 +135,6 @@ public final class ProtectionRequests implements Capability {
         };
     }
 
-    @Override
-    public void close() {
-        queue.close();
-        policies.close();
-    }
-
     private FactKey key(String name) {
         return new FactKey(
                 FactKey.QUORUM,

@@ -65,7 +65,6 @@ final class CopyCleanup {
     private static final class Tracked {
         final Set<ResourceKind> kinds = new LinkedHashSet<>();
         final Map<Copy, Instant> unusedSince = new HashMap<>();
-        Instant notBefore = Instant.MIN;
     }
 
     private final DeploymentServices services;
@@ -98,10 +97,6 @@ final class CopyCleanup {
         }
     }
 
-    void close() {
-        queue.close();
-    }
-
     private void watch(String namespace, Set<ResourceKind> kinds) {
         watches.set(this, namespace, needed(kinds), (_, _) -> queue.enqueue(namespace));
     }
@@ -121,10 +116,10 @@ final class CopyCleanup {
     private Optional<Instant> reconcile(String namespace) {
         Tracked tracked = namespaces.get(namespace);
         Instant now = runtime.now();
-        if (tracked == null || now.isBefore(tracked.notBefore)) {
-            return Optional.ofNullable(tracked).map(known -> known.notBefore);
+        if (tracked == null) {
+            return Optional.empty();
         }
-        tracked.notBefore = now.plus(MIN_INTERVAL);
+        queue.throttleUntil(namespace, now.plus(MIN_INTERVAL));
         List<GroupObservation> groups =
                 views.groups().stream()
                         .filter(group -> group.namespace().equals(namespace))

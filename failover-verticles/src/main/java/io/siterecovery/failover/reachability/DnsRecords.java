@@ -125,7 +125,6 @@ public final class DnsRecords implements Capability {
 
     @Override
     public void close() {
-        queue.close();
         endpoints.close();
     }
 

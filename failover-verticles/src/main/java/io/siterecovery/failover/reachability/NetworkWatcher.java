@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.group.reachability.KeptAddresses;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
 import io.siterecovery.failover.core.network.ObjectSummary;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.runtime.Debouncer;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class NetworkWatcher implements Capability {
     private final GroupViews views;
     private final NamespaceWatches watches;
     private final CopyCleanup cleanup;
+    private final Debouncer neighbors;
     private final Set<GroupId> watching = new HashSet<>();
     private final Set<GroupId> delayed = new LinkedHashSet<>();
 
@@ -46,6 +48,7 @@ public final class NetworkWatcher implements Capability {
         this.views = services.views();
         this.watches = watches;
         this.cleanup = new CopyCleanup(services, watches);
+        this.neighbors = services.runtime().debouncer(this::reportDelayed);
     }
 
     @Override
@@ -93,8 +96,9 @@ public final class NetworkWatcher implements Capability {
                         && views.memberOf(group.namespace(), vm).filter(group::equals).isPresent();
         if (isOwn || ResourceKind.NETWORKING.contains(kind)) {
             services.view().network().changed(group);
-        } else if (delayed.add(group) && delayed.size() == 1) {
-            services.runtime().executor().after(NEIGHBOR_DELAY, this::reportDelayed);
+        } else {
+            delayed.add(group);
+            neighbors.schedule(NEIGHBOR_DELAY);
         }
     }
 
@@ -102,10 +106,5 @@ public final class NetworkWatcher implements Capability {
         List<GroupId> groups = List.copyOf(delayed);
         delayed.clear();
         groups.forEach(services.view().network()::changed);
-    }
-
-    @Override
-    public void close() {
-        cleanup.close();
     }
 }

@@ -88,11 +88,6 @@ public final class Requests implements Capability {
         }
     }
 
-    @Override
-    public void close() {
-        clusters.values().forEach(cluster -> cluster.loop.close());
-    }
-
     private void note(Change change) {
         switch (change) {
             case Change.Everything _, Change.Namespace _ -> enqueueAll();

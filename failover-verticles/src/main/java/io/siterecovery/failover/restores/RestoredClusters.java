@@ -97,9 +97,4 @@ public final class RestoredClusters implements Capability {
         }
         return versions;
     }
-
-    @Override
-    public void close() {
-        queue.close();
-    }
 }

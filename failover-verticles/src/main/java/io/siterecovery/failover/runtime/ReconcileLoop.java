@@ -31,6 +31,8 @@ public final class ReconcileLoop {
     private final String subject;
     private final RandomGenerator jitter;
     private final Step step;
+    private final Debouncer debouncer;
+    private Instant notBefore = Instant.MIN;
     private boolean running;
     private boolean enqueued;
     private boolean closed;
@@ -50,6 +52,7 @@ public final class ReconcileLoop {
         this.errors = errors;
         this.subject = subject;
         this.step = step;
+        this.debouncer = new Debouncer(executor, this::enqueue);
     }
 
     public void enqueue() {
@@ -60,9 +63,25 @@ public final class ReconcileLoop {
         }
     }
 
+    void enqueueAfter(Duration delay) {
+        if (delay.isZero()) {
+            enqueue();
+        } else {
+            debouncer.schedule(delay);
+        }
+    }
+
+    void throttleUntil(Instant time) {
+        notBefore = time;
+    }
+
+    private boolean isThrottled() {
+        return clock.instant().isBefore(notBefore);
+    }
+
     /** Whether the loop has nothing to do until it is enqueued. */
     boolean isIdle() {
-        return !running && !enqueued && timer == null;
+        return !running && !enqueued && timer == null && !debouncer.isScheduled() && !isThrottled();
     }
 
     boolean isRunning() {
@@ -71,6 +90,7 @@ public final class ReconcileLoop {
 
     public void close() {
         closed = true;
+        debouncer.close();
         cancelTimer();
     }
 
@@ -80,7 +100,7 @@ public final class ReconcileLoop {
             while (enqueued && !closed && rounds++ < ROUNDS_BEFORE_YIELD) {
                 enqueued = false;
                 cancelTimer();
-                Optional<Instant> next = step.run();
+                Optional<Instant> next = isThrottled() ? Optional.of(notBefore) : step.run();
                 streak = null;
                 next.ifPresent(at -> requeueAfter(Duration.between(clock.instant(), at)));
             }

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.runtime;
 
 import io.siterecovery.platform.Urgency;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -9,7 +10,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** A work queue with one reconcile loop per key, created on first use. */
+/**
+ * A rate-limited work queue with one reconcile loop per key, created on first use. Each key is
+ * debounced, throttled and retried on its own.
+ */
 public final class ReconcileQueue<K> {
 
     /** One reconcile of one key. */
@@ -40,13 +44,27 @@ public final class ReconcileQueue<K> {
     }
 
     public void enqueue(K key) {
+        enqueueAfter(key, Duration.ZERO);
+    }
+
+    /** Enqueues a key after a delay. Further delayed requests for the key join the first one. */
+    public void enqueueAfter(K key, Duration delay) {
         if (closed) {
             return;
         }
         if (queue.size() >= sweepAt && !queue.containsKey(key)) {
             removeIdle();
         }
-        queue.computeIfAbsent(key, k -> newLoop.apply(k.toString(), () -> reconcile(k))).enqueue();
+        queue.computeIfAbsent(key, k -> newLoop.apply(k.toString(), () -> reconcile(k)))
+                .enqueueAfter(delay);
+    }
+
+    /** Called by a step to defer the next reconcile of its key, however often that is enqueued. */
+    public void throttleUntil(K key, Instant time) {
+        ReconcileLoop loop = queue.get(key);
+        if (loop != null) {
+            loop.throttleUntil(time);
+        }
     }
 
     /**

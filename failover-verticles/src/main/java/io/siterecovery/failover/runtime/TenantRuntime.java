@@ -5,7 +5,9 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.platform.Urgency;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,6 +30,7 @@ public final class TenantRuntime {
     private final RandomGenerator jitter;
     private final ReconcileErrors errors;
     private final Map<GroupId, Long> terms = new HashMap<>();
+    private final List<Runnable> closers = new ArrayList<>();
     private boolean started;
     private boolean closed;
 
@@ -58,22 +61,45 @@ public final class TenantRuntime {
      * @param urgency of the calls to API servers in a step
      */
     public <K> ReconcileQueue<K> queue(Function<K, Urgency> urgency, ReconcileQueue.Step<K> step) {
-        return new ReconcileQueue<>(this::loop, urgency, step);
+        return queue(executor, urgency, step);
     }
 
     /** A queue for steps that only compute, and that all other work may overtake. */
     public <K> ReconcileQueue<K> backgroundQueue(ReconcileQueue.Step<K> step) {
-        TenantExecutor background = executor.background();
-        return new ReconcileQueue<>(
-                (subject, each) -> loop(background, subject, each), _ -> Urgency.TELLS, step);
+        return queue(executor.background(), _ -> Urgency.TELLS, step);
+    }
+
+    private <K> ReconcileQueue<K> queue(
+            TenantExecutor on, Function<K, Urgency> urgency, ReconcileQueue.Step<K> step) {
+        ReconcileQueue<K> queue =
+                new ReconcileQueue<>((subject, each) -> loop(on, subject, each), urgency, step);
+        onClose(queue::close);
+        return queue;
     }
 
     public ReconcileLoop loop(String subject, ReconcileLoop.Step step) {
-        return loop(executor, subject, step);
+        ReconcileLoop loop = loop(executor, subject, step);
+        onClose(loop::close);
+        return loop;
     }
 
     private ReconcileLoop loop(TenantExecutor on, String subject, ReconcileLoop.Step step) {
         return new ReconcileLoop(on, ports.clock(), jitter, errors, subject, step);
+    }
+
+    /** For work that is not a reconcile. A queue debounces its keys with {@code enqueueAfter}. */
+    public Debouncer debouncer(Runnable task) {
+        Debouncer debouncer = new Debouncer(executor, task);
+        onClose(debouncer::close);
+        return debouncer;
+    }
+
+    private void onClose(Runnable closer) {
+        if (closed) {
+            closer.run();
+        } else {
+            closers.add(closer);
+        }
     }
 
     /**
@@ -84,10 +110,12 @@ public final class TenantRuntime {
     }
 
     /**
-     * Stops the runtime. Another instance runs the deployment now, so no loop may start anything.
+     * Stops all queues, loops and debouncers. Another instance runs the deployment now, so no loop
+     * may start anything.
      */
     public void close() {
         closed = true;
+        closers.forEach(Runnable::run);
     }
 
     /** Whether this instance has read the ownerships, and still runs the deployment. */

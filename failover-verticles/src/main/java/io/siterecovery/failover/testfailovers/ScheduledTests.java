@@ -90,11 +90,6 @@ public final class ScheduledTests implements Capability {
         }
     }
 
-    @Override
-    public void close() {
-        queue.close();
-    }
-
     private Optional<Instant> reconcile(GroupId group) {
         GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
         Optional<Definition> definition = observed.definition();

@@ -113,7 +113,6 @@ public final class TestFailovers implements Capability {
 
     @Override
     public void close() {
-        queue.close();
         disks.close();
     }
 

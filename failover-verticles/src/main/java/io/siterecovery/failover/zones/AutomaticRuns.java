@@ -80,10 +80,6 @@ final class AutomaticRuns {
         return plan.isPresent();
     }
 
-    void close() {
-        queue.close();
-    }
-
     private Optional<String> planOf(GroupId group) {
         return Optional.ofNullable(services.views().planStages().get(group)).map(PlanStage::plan);
     }

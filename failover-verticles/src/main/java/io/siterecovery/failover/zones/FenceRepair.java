@@ -64,9 +64,4 @@ public final class FenceRepair implements Capability {
         }
         return Optional.empty();
     }
-
-    @Override
-    public void close() {
-        queue.close();
-    }
 }

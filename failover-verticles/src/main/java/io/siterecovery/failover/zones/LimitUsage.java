@@ -68,10 +68,6 @@ final class LimitUsage {
         }
     }
 
-    void close() {
-        loop.close();
-    }
-
     /** The usage; empty before the first count. */
     List<LimitStatus> counted() {
         return counted;

@@ -101,9 +101,4 @@ public final class OutageReads implements Capability {
             ResponseFacts.store(services.view(), key, object);
         }
     }
-
-    @Override
-    public void close() {
-        loop.close();
-    }
 }

@@ -64,12 +64,6 @@ public final class SilenceCheck implements Capability {
         }
     }
 
-    @Override
-    public void close() {
-        loop.close();
-        requests.close();
-    }
-
     private Optional<Instant> reconcile() {
         Instant now = runtime.now();
         log(lag.isOverloaded(now));

@@ -26,6 +26,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.runtime.Debouncer;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -84,6 +85,7 @@ public final class Zones implements Capability {
     private final EventWriter kafka;
     private final Decisions decisions;
     private final ReconcileLoop sites;
+    private final Debouncer findingsUpdate;
     private final LimitUsage usage;
     private final ReconcileQueue<GroupId> responses;
     private final AutomaticRuns plans;
@@ -91,7 +93,6 @@ public final class Zones implements Capability {
     private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
     private boolean dirty;
     private boolean awaitsView;
-    private boolean collecting;
     private Instant reportDue = Instant.MIN;
     private Consumer<ProtectionZoneStatus> listener = _ -> {};
 
@@ -109,6 +110,7 @@ public final class Zones implements Capability {
         this.decisions = services.decisions();
 
         this.sites = runtime.loop("sites", this::diagnose);
+        this.findingsUpdate = runtime.debouncer(this::reportNow);
         this.usage =
                 new LimitUsage(
                         runtime,
@@ -130,18 +132,11 @@ public final class Zones implements Capability {
 
     @Override
     public void changed(ChangeBatch batch) {
-        if (!collecting
+        if (!findingsUpdate.isScheduled()
                 && batch.changes().stream().anyMatch(Zones::mayChangeFindings)
                 && !zones().isEmpty()) {
-            collecting = true;
-            runtime.executor()
-                    .after(
-                            MIN_WINDOW.plus(WINDOW_PER_GROUP.multipliedBy(views.groups().size())),
-                            () -> {
-                                collecting = false;
-                                reportDue = Instant.MIN;
-                                sites.enqueue();
-                            });
+            findingsUpdate.schedule(
+                    MIN_WINDOW.plus(WINDOW_PER_GROUP.multipliedBy(views.groups().size())));
         }
         if (awaitsView && batch.changes().contains(new Change.HeartbeatsReceived())) {
             sites.enqueue();
@@ -170,17 +165,14 @@ public final class Zones implements Capability {
         return view.list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace());
     }
 
-    private void enqueueSites() {
-        dirty = true;
+    private void reportNow() {
+        reportDue = Instant.MIN;
         sites.enqueue();
     }
 
-    @Override
-    public void close() {
-        sites.close();
-        usage.close();
-        responses.close();
-        plans.close();
+    private void enqueueSites() {
+        dirty = true;
+        sites.enqueue();
     }
 
     /**
