@@ -14,7 +14,6 @@ import io.siterecovery.failover.core.failover.Effect;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
-import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Finished;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Lag;
@@ -22,6 +21,7 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Hold;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Reprotection;
+import io.siterecovery.failover.core.failover.StaleView;
 import io.siterecovery.failover.core.failover.StepScope;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -335,7 +335,9 @@ public final class Failovers implements Capability {
         if (!runtime.mayActFor(group.group(), group.ownership())) {
             return false;
         }
-        if (isViewBehind(state, group)) {
+        if (StaleView.needsOwnershipRead(
+                        state, group.ownership(), group.frozenBy().isPresent(), runtime.now())
+                && refreshOwnership(group)) {
             return true;
         }
         if (state.plan().forced()) {
@@ -360,8 +362,9 @@ public final class Failovers implements Capability {
                 observer.staleBecause(observed.now()).isPresent()
                         ? new Decision(state, List.of())
                         : lag.decide(state, s -> decisions.step(s, observed, runtime.tenant()));
+        boolean sourceUndetermined = observer.isUndetermined(state.plan().source(), observed.now());
         Decision decision =
-                givesUpEarly(extended, decided, observed)
+                StaleView.givesUpEarly(extended, decided, observed, sourceUndetermined)
                         ? new Decision(state, List.of())
                         : decided;
         boolean stays = decision.next().equals(state);
@@ -446,17 +449,6 @@ public final class Failovers implements Capability {
         return observer.observe(state.plan(), group, memory, cancelled, hold);
     }
 
-    /**
-     * A new instance must not end an emergency failover because it has not listed the source yet.
-     */
-    private boolean givesUpEarly(Active state, Decision decision, Observation observed) {
-        return state instanceof FailoverState.Proving
-                && decision.next() instanceof FailoverState.RollingBack
-                && !observed.cancelled()
-                && observed.now().isBefore(state.deadline())
-                && observer.isUndetermined(state.plan().source(), observed.now());
-    }
-
     private boolean isEmergencyQueued(GroupObservation group) {
         return open.emergencies(group.group().name()).stream()
                 .flatMap(name -> store.cached(name).map(fact -> records.read(name, fact)).stream())
@@ -469,20 +461,8 @@ public final class Failovers implements Capability {
                                         && observer.isFor(order, group.group(), group.now()));
     }
 
-    /**
-     * Whether the view lags behind the stored ownership. A failover that has taken the lock must
-     * not fail just because the view does not show it yet.
-     */
-    private boolean isViewBehind(Active state, GroupObservation group) {
-        boolean givesUp = group.frozenBy().isPresent() && runtime.now().isAfter(state.deadline());
-        boolean hasLock =
-                state instanceof Closing
-                        || group.ownership()
-                                .filter(o -> o.ownership().isLockedBy(state.plan().uid()))
-                                .isPresent();
-        if (hasLock && !givesUp) {
-            return false;
-        }
+    /** Reads the ownership into the view, and returns whether the view was behind. */
+    private boolean refreshOwnership(GroupObservation group) {
         Optional<ObservedOwnership> stored = await(ownerships.read(group.group()));
         return stored.isPresent() && !stored.equals(group.ownership());
     }
