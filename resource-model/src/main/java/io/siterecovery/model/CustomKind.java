@@ -7,13 +7,17 @@ import static io.siterecovery.model.CustomKind.Trait.FINALIZER;
 import static io.siterecovery.model.CustomKind.Trait.OPTIONAL;
 import static io.siterecovery.model.CustomKind.Trait.REQUEST;
 
+import io.siterecovery.model.crd.Crd;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * Describes how the control plane handles one kind of custom resource. Each kind in {@link #ALL} is
  * watched in {@code dr-<d>}, published as facts, and compared again after a restore of etcd. Its
- * traits say what else applies, so a new kind is one line here.
+ * traits say what else applies, and a kind in {@link Crd#ALL} that is not listed here is {@link
+ * Trait#OPTIONAL} only.
  */
 public record CustomKind(ResourceKind resource, Set<Trait> traits) {
 
@@ -37,7 +41,7 @@ public record CustomKind(ResourceKind resource, Set<Trait> traits) {
     }
 
     public static final List<CustomKind> ALL =
-            List.of(
+            withRemainingCrds(
                     of(ResourceKind.PROTECTION_GROUP, AT_SITES, FINALIZER),
                     of(ResourceKind.FAILOVER, AT_SITES, FINALIZER, REQUEST),
                     of(ResourceKind.ALIAS_PROTECTION_GROUP, AT_SITES, ALIAS, FINALIZER),
@@ -65,6 +69,15 @@ public record CustomKind(ResourceKind resource, Set<Trait> traits) {
 
     public boolean has(Trait trait) {
         return traits.contains(trait);
+    }
+
+    private static List<CustomKind> withRemainingCrds(CustomKind... listed) {
+        Map<ResourceKind, CustomKind> all = new LinkedHashMap<>();
+        for (CustomKind kind : listed) {
+            all.put(kind.resource(), kind);
+        }
+        Crd.ALL.forEach(crd -> all.putIfAbsent(crd.kind(), of(crd.kind(), OPTIONAL)));
+        return List.copyOf(all.values());
     }
 
     private static CustomKind of(ResourceKind resource, Trait... traits) {
