@@ -2,9 +2,7 @@ package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
@@ -14,8 +12,11 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.Difference;
@@ -34,20 +35,17 @@ public final class GroupObjects {
 
     private final Ports ports;
     private final TenantView view;
-    private final Deletions deletions;
-    private final Events events;
+    private final ResourceStore<ProtectionGroupSpec, ProtectionGroupStatus> groups;
 
     public GroupObjects(Ports ports, TenantView view) {
         this.ports = ports;
         this.view = view;
-        this.deletions = new Deletions(ports);
-        this.events = new Events(ports);
+        this.groups = new ResourceStore<>(ports, view, TypedKind.PROTECTION_GROUP);
     }
 
     public Future<?> makeCopy(GroupId group, GroupEffect.MakeCopy e) {
-        return ports.cluster(e.cluster().name())
+        return at(e.cluster(), group)
                 .create(
-                        ResourceKind.PROTECTION_GROUP,
                         ResponseFacts.object(
                                 ResourceKind.PROTECTION_GROUP,
                                 group.namespace(),
@@ -61,15 +59,12 @@ public final class GroupObjects {
                                         e.origin(),
                                         ApiGroups.COPIED_SPEC,
                                         SpecReconciliation.note(e.spec())),
-                                Map.of("spec", ResourceJson.write(e.spec()))))
-                .onSuccess(response -> updateView(e.cluster(), group, response));
+                                Map.of("spec", ResourceJson.write(e.spec()))));
     }
 
     /** Reads a group's object at a site into the view. */
     public Future<?> refresh(ClusterId site, GroupId group) {
-        return ports.cluster(site.name())
-                .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
-                .onSuccess(found -> found.ifPresent(object -> updateView(site, group, object)));
+        return at(site, group).read();
     }
 
     public Future<?> recordOrigin(GroupId group, GroupEffect.RecordOrigin e) {
@@ -79,21 +74,22 @@ public final class GroupObjects {
         ObjectNode annotations = metadata.putObject("annotations");
         annotations.put(ApiGroups.COPIED_FROM, e.origin().orElse(null));
         if (e.origin().isPresent()) {
-            return mergeGroup(e.cluster(), group, patch);
+            return at(e.cluster(), group).mergePatch(patch);
         }
         annotations.putNull(ApiGroups.COPY_OF);
-        return mergeGroup(e.cluster(), group, patch)
+        return at(e.cluster(), group)
+                .mergePatch(patch)
                 .onSuccess(
                         kept ->
-                                events.write(
-                                        ports.cluster(e.cluster().name()),
-                                        about(group, kept.getMetadata().getUid()),
-                                        "GroupKept",
-                                        "The original ProtectionGroup no longer exists, so this copy has replaced it and"
-                                                + " the VMs remain protected. To stop protecting them, delete the group on "
-                                                + e.cluster(),
-                                        true,
-                                        ports.clock().instant()));
+                                at(e.cluster(), group)
+                                        .recordEvent(
+                                                kept.meta().uid(),
+                                                "GroupKept",
+                                                "The original ProtectionGroup no longer exists, so this copy has replaced it and"
+                                                        + " the VMs remain protected. To stop protecting them, delete the group on "
+                                                        + e.cluster(),
+                                                true,
+                                                ports.clock().instant()));
     }
 
     public Future<?> recordLabels(GroupId group, GroupEffect.RecordLabels e) {
@@ -102,30 +98,16 @@ public final class GroupObjects {
                 .put("resourceVersion", e.resourceVersion())
                 .putObject("annotations")
                 .put(ApiGroups.COPIED_LABELS, e.note().isEmpty() ? null : e.note());
-        return mergeGroup(e.cluster(), group, patch);
+        return at(e.cluster(), group).mergePatch(patch);
     }
 
     public Future<?> seal(GroupId group, GroupEffect.SealCopy e) {
-        return ResponseFacts.storeResponse(
-                view,
-                key(e.cluster(), group),
-                Seals.write(ports.cluster(e.cluster().name()), about(group, e.uid()), e.uid()));
-    }
-
-    private static Events.InvolvedObject about(GroupId group, String uid) {
-        return new Events.InvolvedObject(
-                ResourceKind.PROTECTION_GROUP, group.namespace(), group.name(), uid);
+        return at(e.cluster(), group).seal(e.uid());
     }
 
     public Future<?> deleteCopy(GroupId group, GroupEffect.DeleteCopy e) {
-        return ResponseFacts.evictIfNotFound(
-                view,
-                key(e.cluster(), group),
-                deletions.deleteUnchanged(
-                        ports.cluster(e.cluster().name()),
-                        about(group, e.uid()),
-                        e.resourceVersion(),
-                        DeletionReason.GROUP_COPY_ORPHANED));
+        return at(e.cluster(), group)
+                .deleteUnchanged(e.uid(), e.resourceVersion(), DeletionReason.GROUP_COPY_ORPHANED);
     }
 
     /** Updates a copy and, in the same write, records the spec that was synced. */
@@ -134,51 +116,48 @@ public final class GroupObjects {
                 JsonPatch.create()
                         .testVersion(e.resourceVersion())
                         .replace("/spec", ResourceJson.write(e.spec()));
-        Map<String, String> notes = annotations(e.cluster(), group);
-        if (notes.containsKey(ApiGroups.COPY_OF)) {
+        var before =
+                view.resource(
+                        TypedKind.PROTECTION_GROUP,
+                        e.cluster().name(),
+                        group.namespace(),
+                        group.name());
+        Map<String, String> annotations =
+                before.map(copy -> copy.meta().annotations()).orElse(Map.of());
+        if (annotations.containsKey(ApiGroups.COPY_OF)) {
             patch.add(annotationPath(ApiGroups.COPIED_SPEC), SpecReconciliation.note(e.spec()));
-            if (notes.containsKey(ApiGroups.ADOPT)) {
+            if (annotations.containsKey(ApiGroups.ADOPT)) {
                 patch.remove(annotationPath(ApiGroups.ADOPT));
             }
         }
-        Optional<CustomResourceFact> before = fact(e.cluster(), group);
-        return patchGroup(e.cluster(), group, patch)
+        return at(e.cluster(), group)
+                .patch(patch)
                 .onSuccess(_ -> before.ifPresent(copy -> reportPower(group, e, copy)));
     }
 
     /**
      * Only an original in {@code dr-<d>} sets this field, and doing so may revert a user's edit.
      */
-    private void reportPower(GroupId group, GroupEffect.UpdateCopy e, CustomResourceFact before) {
-        String was = before.spec().path("desiredState").asText("running");
+    private void reportPower(
+            GroupId group,
+            GroupEffect.UpdateCopy e,
+            TypedResource<ProtectionGroupSpec, ProtectionGroupStatus> before) {
+        String was = before.readableSpec().map(ProtectionGroupSpec::desiredState).orElse("running");
         String now = Objects.requireNonNullElse(e.spec().desiredState(), "running");
         if (!was.equals(now)) {
-            events.write(
-                    ports.cluster(e.cluster().name()),
-                    about(group, before.meta().uid()),
-                    "DesiredStateSet",
-                    "spec.desiredState was reset from %s to %s to match the ProtectionGroup in %s on the quorum cluster. To change it, edit that ProtectionGroup"
-                            .formatted(was, now, ports.tenant().namespace()),
-                    false,
-                    ports.clock().instant());
+            at(e.cluster(), group)
+                    .recordEvent(
+                            before.meta().uid(),
+                            "DesiredStateSet",
+                            "spec.desiredState was reset from %s to %s to match the ProtectionGroup in %s on the quorum cluster. To change it, edit that ProtectionGroup"
+                                    .formatted(was, now, ports.tenant().namespace()),
+                            false,
+                            ports.clock().instant());
         }
     }
 
     private static String annotationPath(String key) {
         return "/metadata/annotations/" + JsonPatch.escape(key);
-    }
-
-    private Map<String, String> annotations(ClusterId cluster, GroupId group) {
-        return fact(cluster, group).map(fact -> fact.meta().annotations()).orElse(Map.of());
-    }
-
-    private Optional<CustomResourceFact> fact(ClusterId cluster, GroupId group) {
-        return view.get(
-                CustomResourceFact.class,
-                cluster.name(),
-                ResourceKind.PROTECTION_GROUP,
-                group.namespace(),
-                group.name());
     }
 
     /** Writes a merge patch, because a JSON patch could not add the first annotation. */
@@ -192,21 +171,7 @@ public final class GroupObjects {
         metadata.put("resourceVersion", e.seen().meta().resourceVersion());
         ObjectNode annotations = metadata.putObject("annotations").putNull(ApiGroups.ADOPT);
         e.notes().forEach(annotations::put);
-        return merge(key(e.cluster(), group), patch);
-    }
-
-    private Future<GenericKubernetesResource> mergeGroup(
-            ClusterId cluster, GroupId group, ObjectNode patch) {
-        return merge(key(cluster, group), patch);
-    }
-
-    private Future<GenericKubernetesResource> merge(FactKey at, ObjectNode patch) {
-        return ResponseFacts.storeResponse(
-                view,
-                at,
-                ports.cluster(at.cluster())
-                        .mergePatch(
-                                ResourceKind.PROTECTION_GROUP, at.namespace(), at.name(), patch));
+        return at(e.cluster(), group).mergePatch(patch);
     }
 
     /**
@@ -219,12 +184,11 @@ public final class GroupObjects {
         if (wanted.equals(observed.spec().desiredState())) {
             return Future.succeededFuture();
         }
-        return patchGroup(
-                cluster,
-                group,
-                JsonPatch.create()
-                        .testVersion(observed.meta().resourceVersion())
-                        .add("/spec/desiredState", wanted));
+        return at(cluster, group)
+                .patch(
+                        JsonPatch.create()
+                                .testVersion(observed.meta().resourceVersion())
+                                .add("/spec/desiredState", wanted));
     }
 
     /** Replaces the members in the user's object, unless that has changed since it was observed. */
@@ -236,56 +200,18 @@ public final class GroupObjects {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.putObject("metadata").put("resourceVersion", resourceVersion);
         patch.putObject("spec").set("virtualMachines", ResourceJson.mapper().valueToTree(members));
-        return merge(key(site, group), patch);
+        return at(site, group).mergePatch(patch);
     }
 
-    private Future<?> patchGroup(ClusterId cluster, GroupId group, JsonPatch patch) {
-        return ResponseFacts.storeResponse(
-                view,
-                key(cluster, group),
-                ports.cluster(cluster.name())
-                        .patch(
-                                ResourceKind.PROTECTION_GROUP,
-                                group.namespace(),
-                                group.name(),
-                                patch));
+    public Future<CustomResourceFact> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
+        return at(e.cluster(), group).overwriteStatus(ResourceJson.write(e.status()));
     }
 
-    public Future<GenericKubernetesResource> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
-        return patchStatus(
-                key(e.cluster(), group),
-                JsonPatch.create().add("/status", ResourceJson.write(e.status())));
+    private ResourceHandle at(Optional<ClusterId> site, GroupId group) {
+        return site.map(cluster -> at(cluster, group)).orElseGet(() -> groups.named(group.name()));
     }
 
-    private Future<GenericKubernetesResource> patchStatus(FactKey at, JsonPatch patch) {
-        return ResponseFacts.storeResponse(
-                view,
-                at,
-                ports.cluster(at.cluster())
-                        .patchStatus(
-                                ResourceKind.PROTECTION_GROUP, at.namespace(), at.name(), patch));
-    }
-
-    private void updateView(ClusterId cluster, GroupId group, GenericKubernetesResource response) {
-        view.applyResponse(key(cluster, group), ResponseFacts.customResource(response));
-    }
-
-    private FactKey key(Optional<ClusterId> site, GroupId group) {
-        return site.map(cluster -> key(cluster, group))
-                .orElseGet(
-                        () ->
-                                new FactKey(
-                                        FactKey.QUORUM,
-                                        ResourceKind.PROTECTION_GROUP.qualified(),
-                                        ports.tenant().namespace(),
-                                        group.name()));
-    }
-
-    private static FactKey key(ClusterId cluster, GroupId group) {
-        return new FactKey(
-                cluster.name(),
-                ResourceKind.PROTECTION_GROUP.qualified(),
-                group.namespace(),
-                group.name());
+    private ResourceHandle at(ClusterId site, GroupId group) {
+        return groups.at(site.name(), group.namespace(), group.name());
     }
 }

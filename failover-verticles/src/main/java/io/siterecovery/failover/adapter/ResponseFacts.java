@@ -96,12 +96,6 @@ public final class ResponseFacts {
         return failure instanceof KubernetesFailure f && f.reason() == Reason.NOT_FOUND;
     }
 
-    /** Stores the response to a custom resource write in the view. */
-    public static Future<GenericKubernetesResource> storeResponse(
-            TenantView view, FactKey key, Future<GenericKubernetesResource> write) {
-        return evictIfNotFound(view, key, write).onSuccess(response -> store(view, key, response));
-    }
-
     /**
      * Stores a response in the view. If the write removed the last finalizer from a terminating
      * object, the object is removed instead.
@@ -129,12 +123,16 @@ public final class ResponseFacts {
         Optional<ClusterFact> observed = view.get(key);
         return call.onFailure(
                 failure -> {
-                    if (isNotFound(failure)
-                            && String.valueOf(failure.getMessage())
-                                    .endsWith("\"%s\" not found".formatted(key.name()))) {
+                    if (isGone(key, failure)) {
                         observed.ifPresent(fact -> view.notFound(key, fact));
                     }
                 });
+    }
+
+    static boolean isGone(FactKey key, Throwable failure) {
+        return isNotFound(failure)
+                && String.valueOf(failure.getMessage())
+                        .endsWith("\"%s\" not found".formatted(key.name()));
     }
 
     public static GenericKubernetesResource object(

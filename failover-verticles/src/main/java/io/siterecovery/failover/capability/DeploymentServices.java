@@ -5,12 +5,14 @@ import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.runtime.DeferredWork;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.platform.Tenant;
 
 /**
@@ -34,5 +36,9 @@ public record DeploymentServices(
 
     public Tenant tenant() {
         return ports.tenant();
+    }
+
+    public <S extends Record, T extends Record> ResourceStore<S, T> store(TypedKind<S, T> type) {
+        return new ResourceStore<>(ports, view, type);
     }
 }

@@ -10,6 +10,7 @@ import io.siterecovery.failover.failovers.store.FailoverRecords;
 import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 
 /** The stores and clients that failovers use. */
 record FailoverAdapters(
@@ -29,7 +30,7 @@ record FailoverAdapters(
         TenantView view = services.view();
         return new FailoverAdapters(
                 new FailoverRecords(services.tenant()),
-                new FailoverStore(ports.quorum(), services.tenant().namespace(), view),
+                new FailoverStore(services.store(TypedKind.FAILOVER)),
                 new FailoverEffects(ports, services.policies(), view),
                 services.groupObjects(),
                 new NodeTaints(ports, view),

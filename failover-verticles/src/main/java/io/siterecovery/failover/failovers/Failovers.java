@@ -36,6 +36,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.platform.Urgency;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class Failovers implements Capability {
         this.steps = new StepWriter(services, adapters);
         this.executor = new FailoverEffectExecutor(runtime, views, adapters, taintRemoval);
         this.progressReports = new ProgressReports(observer, runtime.tenant());
-        this.open = new OpenFailovers(view, views, store, services.tenant().namespace());
+        this.open = new OpenFailovers(view, views, services.store(TypedKind.FAILOVER));
         this.catchUp = new CatchUp(services);
         this.decisions = services.decisions();
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);

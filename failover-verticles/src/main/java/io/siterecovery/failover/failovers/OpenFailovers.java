@@ -1,22 +1,23 @@
 package io.siterecovery.failover.failovers;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.plan.ChildFailover;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ResourceKind;
+import io.siterecovery.failover.view.facts.TypedResource;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,19 +26,18 @@ final class OpenFailovers {
 
     private final TenantView view;
     private final GroupViews views;
-    private final FailoverStore store;
-    private final String namespace;
+    private final ResourceStore<FailoverSpec, FailoverStatus> store;
 
     /** The names of open failovers, each with the group that it names. */
     private final Map<String, String> groups = new LinkedHashMap<>();
 
     private final Set<String> awaitingHeartbeats = new LinkedHashSet<>();
 
-    OpenFailovers(TenantView view, GroupViews views, FailoverStore store, String namespace) {
+    OpenFailovers(
+            TenantView view, GroupViews views, ResourceStore<FailoverSpec, FailoverStatus> store) {
         this.view = view;
         this.views = views;
         this.store = store;
-        this.namespace = namespace;
     }
 
     /** The open emergency failovers of the groups with this name. */
@@ -50,11 +50,7 @@ final class OpenFailovers {
     }
 
     private boolean isEmergency(String name) {
-        return store.cached(name)
-                .filter(
-                        failover ->
-                                failover.spec().path("failoverType").asText().equals("emergency"))
-                .isPresent();
+        return spec(name).filter(spec -> "emergency".equals(spec.failoverType())).isPresent();
     }
 
     boolean isAny() {
@@ -71,17 +67,12 @@ final class OpenFailovers {
                         .collect(Collectors.toSet());
         Set<String> all = new LinkedHashSet<>();
         groups.clear();
-        view.list(FactKey.QUORUM, ResourceKind.FAILOVER, namespace)
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof CustomResourceFact failover) {
-                                track(name, failover);
-                                if (groups.containsKey(name)
-                                        || locked.contains(failover.meta().uid())) {
-                                    all.add(name);
-                                }
-                            }
-                        });
+        for (var failover : store.cached()) {
+            track(failover);
+            if (groups.containsKey(failover.name()) || locked.contains(failover.meta().uid())) {
+                all.add(failover.name());
+            }
+        }
         return all;
     }
 
@@ -102,9 +93,7 @@ final class OpenFailovers {
         for (Change change : changes) {
             if (change instanceof Change.Operation(var name, _)) {
                 concerned.add(name);
-                store.cached(name)
-                        .ifPresentOrElse(
-                                failover -> track(name, failover), () -> groups.remove(name));
+                store.cached(name).ifPresentOrElse(this::track, () -> groups.remove(name));
             }
         }
         if (changes.contains(new Change.HeartbeatsReceived()) && !view.lag().isBehind(now)) {
@@ -134,20 +123,27 @@ final class OpenFailovers {
 
     /** Heartbeats cannot change a complete proof, and a run holds hundreds of failovers. */
     private boolean isHeld(String name) {
-        return store.cached(name).map(ChildFailover::new).filter(ChildFailover::isHeld).isPresent();
-    }
-
-    private boolean hasHold(String name) {
         return store.cached(name)
-                .filter(failover -> failover.spec().path("hold").asBoolean())
+                .map(failover -> new ChildFailover(failover.fact()))
+                .filter(ChildFailover::isHeld)
                 .isPresent();
     }
 
-    private void track(String name, CustomResourceFact failover) {
-        if (!RequestPolicy.hasEnded(failover) || FailoverStore.hasFinalizer(failover)) {
-            groups.put(name, failover.spec().path("protectionGroup").asText());
+    private boolean hasHold(String name) {
+        return spec(name).map(FailoverSpec::hold).orElse(false);
+    }
+
+    private Optional<FailoverSpec> spec(String name) {
+        return store.cached(name).flatMap(TypedResource::readableSpec);
+    }
+
+    private void track(TypedResource<FailoverSpec, FailoverStatus> failover) {
+        if (!RequestPolicy.hasEnded(failover.fact()) || failover.hasFinalizer()) {
+            groups.put(
+                    failover.name(),
+                    failover.readableSpec().map(FailoverSpec::protectionGroup).orElse(""));
         } else {
-            groups.remove(name);
+            groups.remove(failover.name());
         }
     }
 }

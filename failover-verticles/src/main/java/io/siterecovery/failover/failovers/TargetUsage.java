@@ -3,14 +3,14 @@ package io.siterecovery.failover.failovers;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.SiteUsage;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.RecoveryRunStatus;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,20 +55,9 @@ final class TargetUsage {
     private boolean hasRoomMade(CustomResourceFact failover) {
         String uid = failover.meta().annotations().get(ApiGroups.RUN_UID);
         return uid != null
-                && services
-                        .view()
-                        .list(
-                                FactKey.QUORUM,
-                                ResourceKind.RECOVERY_RUN,
-                                services.tenant().namespace())
-                        .values()
-                        .stream()
-                        .anyMatch(
-                                fact ->
-                                        fact instanceof CustomResourceFact run
-                                                && run.meta().uid().equals(uid)
-                                                && run.status()
-                                                        .at("/plan/resolved")
-                                                        .has("suspend"));
+                && services.store(TypedKind.RECOVERY_RUN).cached().stream()
+                        .filter(run -> run.meta().uid().equals(uid))
+                        .flatMap(run -> run.readableStatus().map(RecoveryRunStatus::plan).stream())
+                        .anyMatch(plan -> plan.resolved().suspend() != null);
     }
 }

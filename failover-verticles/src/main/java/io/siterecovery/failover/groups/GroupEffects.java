@@ -61,7 +61,6 @@ public final class GroupEffects {
 
     /** Completes with the object's new resourceVersion. */
     Future<String> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
-        return objects.writeStatus(group, e)
-                .map(response -> response.getMetadata().getResourceVersion());
+        return objects.writeStatus(group, e).map(response -> response.meta().resourceVersion());
     }
 }

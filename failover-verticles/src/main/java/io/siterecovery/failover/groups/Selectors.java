@@ -2,7 +2,6 @@ package io.siterecovery.failover.groups;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.NamespaceWatches;
 import io.siterecovery.failover.capability.Capability;
@@ -18,10 +17,11 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.MalformedResource;
 import io.siterecovery.model.ProtectionGroupSpec;
-import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.VmSelector;
 import io.siterecovery.platform.Urgency;
@@ -84,17 +84,11 @@ public final class Selectors implements Capability {
     @Override
     public void changed(ChangeBatch batch) {
         if (batch.everything()) {
-            view.list(FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, services.tenant().namespace())
-                    .forEach(
-                            (name, fact) -> {
-                                if (fact instanceof CustomResourceFact group
-                                        && group.spec().has("selector")) {
-                                    enqueue(
-                                            new GroupId(
-                                                    group.spec().findPath("namespace").asText(),
-                                                    name));
-                                }
-                            });
+            for (var group : services.store(TypedKind.PROTECTION_GROUP).cached()) {
+                if (group.specMatches(spec -> spec.selector() != null)) {
+                    enqueue(new GroupId(vmNamespace(group), group.name()));
+                }
+            }
             selecting.keySet().forEach(queue::enqueue);
         }
         batch.redefined().forEach(this::enqueue);
@@ -122,36 +116,12 @@ public final class Selectors implements Capability {
     private Optional<Original> original(GroupId group) {
         Optional<Original> onQuorum =
                 object(Optional.empty(), services.tenant().namespace(), group)
-                        .filter(
-                                fact ->
-                                        fact.spec()
-                                                .findPath("namespace")
-                                                .asText()
-                                                .equals(group.namespace()))
-                        .flatMap(fact -> read(Optional.empty(), fact));
+                        .filter(object -> vmNamespace(object).equals(group.namespace()))
+                        .flatMap(object -> read(Optional.empty(), object));
         return onQuorum.or(
                         () ->
                                 views.sites().stream()
-                                        .flatMap(
-                                                site ->
-                                                        object(
-                                                                Optional.of(site),
-                                                                group.namespace(),
-                                                                group)
-                                                                .filter(
-                                                                        fact ->
-                                                                                !fact.meta()
-                                                                                        .annotations()
-                                                                                        .containsKey(
-                                                                                                ApiGroups
-                                                                                                        .COPY_OF))
-                                                                .flatMap(
-                                                                        fact ->
-                                                                                read(
-                                                                                        Optional.of(
-                                                                                                site),
-                                                                                        fact))
-                                                                .stream())
+                                        .flatMap(site -> originalAt(site, group).stream())
                                         .findFirst())
                 .filter(
                         original ->
@@ -165,29 +135,42 @@ public final class Selectors implements Capability {
                                         && !views.leaving(group));
     }
 
-    private Optional<CustomResourceFact> object(
-            Optional<ClusterId> site, String namespace, GroupId group) {
-        return view.get(
-                        CustomResourceFact.class,
-                        site.map(ClusterId::name).orElse(FactKey.QUORUM),
-                        ResourceKind.PROTECTION_GROUP,
-                        namespace,
-                        group.name())
-                .filter(fact -> fact.spec().has("selector") && !fact.meta().deleting());
+    private Optional<Original> originalAt(ClusterId site, GroupId group) {
+        return object(Optional.of(site), group.namespace(), group)
+                .filter(object -> !object.meta().annotations().containsKey(ApiGroups.COPY_OF))
+                .flatMap(object -> read(Optional.of(site), object));
     }
 
-    private static Optional<Original> read(Optional<ClusterId> site, CustomResourceFact fact) {
-        try {
-            ProtectionGroupSpec spec =
-                    ResourceJson.read("spec", fact.spec(), ProtectionGroupSpec.class);
-            return Optional.ofNullable(spec.selector())
-                    .map(
-                            selector ->
-                                    new Original(
-                                            site, fact.meta().resourceVersion(), spec, selector));
-        } catch (MalformedResource reportedInItsStatus) {
-            return Optional.empty();
-        }
+    /** A group in {@code dr-<d>} names the namespace in its selector or in its members. */
+    private static String vmNamespace(TypedResource<?, ?> group) {
+        return group.fact().spec().findPath("namespace").asText();
+    }
+
+    /** Most groups have no selector, and are not parsed here. */
+    private Optional<TypedResource<ProtectionGroupSpec, ProtectionGroupStatus>> object(
+            Optional<ClusterId> site, String namespace, GroupId group) {
+        return view.resource(
+                        TypedKind.PROTECTION_GROUP,
+                        site.map(ClusterId::name).orElse(FactKey.QUORUM),
+                        namespace,
+                        group.name())
+                .filter(
+                        object ->
+                                object.fact().spec().has("selector") && !object.meta().deleting());
+    }
+
+    private static Optional<Original> read(
+            Optional<ClusterId> site,
+            TypedResource<ProtectionGroupSpec, ProtectionGroupStatus> group) {
+        return group.readableSpec()
+                .map(ProtectionGroupSpec::selector)
+                .map(
+                        selector ->
+                                new Original(
+                                        site,
+                                        group.meta().resourceVersion(),
+                                        group.spec(),
+                                        selector));
     }
 
     private Optional<Instant> reconcile(String namespace) {

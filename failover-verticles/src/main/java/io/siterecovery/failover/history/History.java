@@ -3,11 +3,8 @@ package io.siterecovery.failover.history;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.Deletions;
-import io.siterecovery.failover.adapter.Events;
-import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.ResourceHandle;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -21,16 +18,15 @@ import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.CustomKind.Trait;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Urgency;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +51,6 @@ public final class History implements Capability {
 
     private final DeploymentServices services;
     private final TenantView view;
-    private final Deletions deletions;
     private final ReconcileQueue<Integer> queue;
 
     /** Uids of entries that have to stay, so that each is read only once. */
@@ -64,7 +59,6 @@ public final class History implements Capability {
     public History(DeploymentServices services) {
         this.services = services;
         this.view = services.view();
-        this.deletions = new Deletions(services.ports());
         this.queue = services.runtime().queue(_ -> Urgency.TELLS, this::reconcile);
     }
 
@@ -149,45 +143,19 @@ public final class History implements Capability {
     }
 
     private void delete(ObjectRef at, String uid, String version) {
-        FactKey key = new FactKey(at.cluster(), at.kind().qualified(), at.namespace(), at.name());
+        ResourceHandle object = new ResourceHandle(services.ports(), view, at);
         await(
-                deletions
-                        .deleteUnchanged(
-                                services.ports().cluster(at.cluster()),
-                                new Events.InvolvedObject(
-                                        at.kind(), at.namespace(), at.name(), uid),
-                                version,
-                                DeletionReason.HISTORY_LIMIT)
-                        .recover(
-                                e ->
-                                        ResponseFacts.isNotFound(e)
-                                                ? Future.succeededFuture()
-                                                : Future.failedFuture(e)));
-        view.deleted(key);
+                object.unlessGone(
+                        object.deleteUnchanged(uid, version, DeletionReason.HISTORY_LIMIT)));
+        object.evict();
     }
 
     private List<Stored> stored() {
-        List<String> clusters = new ArrayList<>(List.of(FactKey.QUORUM));
-        services.views().sites().forEach(site -> clusters.add(site.name()));
-        List<Stored> all = new ArrayList<>();
-        for (String cluster : clusters) {
-            for (ResourceKind kind : List.of(ResourceKind.FAILOVER, ResourceKind.TEST_FAILOVER)) {
-                for (String namespace : view.namespaces(cluster, kind)) {
-                    view.list(cluster, kind, namespace)
-                            .forEach(
-                                    (name, fact) -> {
-                                        if (fact instanceof CustomResourceFact object) {
-                                            all.add(
-                                                    new Stored(
-                                                            new ObjectRef(
-                                                                    cluster, kind, namespace, name),
-                                                            object));
-                                        }
-                                    });
-                }
-            }
-        }
-        return all;
+        return Stream.of(TypedKind.FAILOVER, TypedKind.TEST_FAILOVER)
+                .<TypedResource<?, ?>>flatMap(
+                        type -> services.store(type).cachedEverywhere().stream())
+                .map(object -> new Stored(object.ref(), object.fact()))
+                .toList();
     }
 
     private Stream<Ownership> ownerships() {

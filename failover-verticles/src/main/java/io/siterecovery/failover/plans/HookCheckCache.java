@@ -1,11 +1,11 @@
 package io.siterecovery.failover.plans;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.plan.Hook;
 import io.siterecovery.failover.core.plan.HookChecks;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.RecoveryPlanSpec;
-import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.RecoveryPlanStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -35,15 +35,15 @@ final class HookCheckCache {
         this.hooks = new HookJobs(services);
     }
 
-    HookChecks of(String name, CustomResourceFact plan, Instant now) {
+    HookChecks of(TypedResource<RecoveryPlanSpec, RecoveryPlanStatus> plan, Instant now) {
         entries.values().removeIf(entry -> !now.isBefore(entry.until()));
-        RecoveryPlanSpec spec = ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class);
+        RecoveryPlanSpec spec = plan.spec();
         if (Hook.of(spec).isEmpty() && !PlanNamespaces.needCheck(services, spec)) {
             return hooks.unread();
         }
         Entry entry = entries.get(key(plan));
         if (entry == null) {
-            HookChecks checks = hooks.check(name, spec);
+            HookChecks checks = hooks.check(plan.name(), spec);
             List<String> warnings = hooks.blocked(spec);
             entry =
                     new Entry(
@@ -59,16 +59,16 @@ final class HookCheckCache {
     }
 
     /** The warnings of the plan's last check. */
-    List<String> warnings(CustomResourceFact plan) {
+    List<String> warnings(TypedResource<?, ?> plan) {
         return Optional.ofNullable(entries.get(key(plan))).map(Entry::warnings).orElse(List.of());
     }
 
     /** When the plan's hooks must be checked again; empty if it has none. */
-    Optional<Instant> expiry(CustomResourceFact plan) {
+    Optional<Instant> expiry(TypedResource<?, ?> plan) {
         return Optional.ofNullable(entries.get(key(plan))).map(Entry::until);
     }
 
-    private static String key(CustomResourceFact plan) {
+    private static String key(TypedResource<?, ?> plan) {
         return plan.meta().uid() + "/" + plan.meta().generation();
     }
 }

@@ -1,39 +1,33 @@
 package io.siterecovery.failover.plans;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.events.cluster.ClusterFact;
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.testfailover.CopyNames;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
-import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ResourceKind;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
+import io.siterecovery.model.TestFailoverSpec;
+import io.siterecovery.model.TestFailoverStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Finds the test VMs that a failover of their group would remove. */
 final class KeptTests {
 
-    private static final ResourceKind KIND = ResourceKind.TEST_FAILOVER;
-
     /** By {@code <namespace>/<name>} of the group, each as "namespace N on CLUSTER". */
     static Map<String, List<String>> places(DeploymentServices services) {
-        TenantView view = services.view();
+
         Map<String, List<String>> places = new HashMap<>();
-        for (String cluster :
-                List.of(services.tenant().primary(), services.tenant().dr(), FactKey.QUORUM)) {
-            for (String namespace : view.namespaces(cluster, KIND)) {
-                for (ClusterFact fact : view.list(cluster, KIND, namespace).values()) {
-                    if (fact instanceof CustomResourceFact test && hasCopies(test)) {
-                        String group = test.status().path("group").asText();
-                        // An object in one namespace must not speak for a group in another.
-                        if (cluster.equals(FactKey.QUORUM) || group.startsWith(namespace + "/")) {
-                            places.computeIfAbsent(group, _ -> new ArrayList<>()).add(place(test));
-                        }
-                    }
+        for (var test : services.store(TypedKind.TEST_FAILOVER).cachedEverywhere()) {
+            if (test.readableStatus().filter(KeptTests::hasCopies).isPresent()) {
+                String group = Objects.requireNonNullElse(test.status().group(), "");
+                // An object in one namespace must not speak for a group in another.
+                if (test.ref().cluster().equals(FactKey.QUORUM)
+                        || group.startsWith(test.ref().namespace() + "/")) {
+                    places.computeIfAbsent(group, _ -> new ArrayList<>()).add(location(test));
                 }
             }
         }
@@ -41,18 +35,18 @@ final class KeptTests {
         return places;
     }
 
-    private static boolean hasCopies(CustomResourceFact test) {
-        JsonNode status = test.status();
-        return status.has("cluster")
-                && !status.has("removedAt")
-                && !status.path("phase").asText().equals(TestFailoverPolicy.CLEANING);
+    private static boolean hasCopies(TestFailoverStatus status) {
+        return status.cluster() != null
+                && status.removedAt() == null
+                && !TestFailoverPolicy.CLEANING.equals(status.phase());
     }
 
-    private static String place(CustomResourceFact test) {
-        return "namespace %s on %s"
-                .formatted(
-                        test.spec().path("testNamespace").asText(CopyNames.DEFAULT_NAMESPACE),
-                        test.status().path("cluster").asText());
+    private static String location(TypedResource<TestFailoverSpec, TestFailoverStatus> test) {
+        String namespace =
+                test.readableSpec()
+                        .map(TestFailoverSpec::testNamespace)
+                        .orElse(CopyNames.DEFAULT_NAMESPACE);
+        return "namespace %s on %s".formatted(namespace, test.status().cluster());
     }
 
     private KeptTests() {}

@@ -1,7 +1,6 @@
 package io.siterecovery.failover.plans;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -11,14 +10,16 @@ import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.PlanReadiness;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.runtime.Debouncer;
-import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.Runs;
 import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;
+import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
 import java.time.Duration;
@@ -37,8 +38,8 @@ public final class RecoveryPlans implements Capability {
 
     private final DeploymentServices services;
     private final TenantRuntime runtime;
-    private final Ports ports;
-    private final PlanObjects objects;
+    private final ResourceStore<RecoveryPlanSpec, RecoveryPlanStatus> plans;
+    private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
     private final RunObserver observer;
     private final HookCheckCache hooks;
     private final ReconcileQueue<String> queue;
@@ -50,9 +51,9 @@ public final class RecoveryPlans implements Capability {
     public RecoveryPlans(DeploymentServices services) {
         this.services = services;
         this.runtime = services.runtime();
-        this.ports = services.ports();
-        this.objects = new PlanObjects(services);
-        this.observer = new RunObserver(services, objects);
+        this.plans = services.store(TypedKind.RECOVERY_PLAN);
+        this.runs = services.store(TypedKind.RECOVERY_RUN);
+        this.observer = new RunObserver(services);
         this.hooks = new HookCheckCache(services);
         this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
         this.allPlans = runtime.debouncer(this::enqueueAll);
@@ -68,10 +69,9 @@ public final class RecoveryPlans implements Capability {
                 assignment = null;
                 groupsChanged = true;
             } else if (change instanceof Change.Resource run && run.is(ResourceKind.RECOVERY_RUN)) {
-                objects.cached(ResourceKind.RECOVERY_RUN, run.object().name())
-                        .filter(RecoveryPlans::isMeasurement)
-                        .ifPresent(
-                                completed -> queue.enqueue(completed.spec().path("plan").asText()));
+                runs.cached(run.object().name())
+                        .flatMap(RecoveryPlans::measuredPlan)
+                        .ifPresent(queue::enqueue);
             }
             groupsChanged |=
                     change instanceof Change.GroupSpec
@@ -80,18 +80,18 @@ public final class RecoveryPlans implements Capability {
                             || (change instanceof Change.Resource test
                                     && test.is(ResourceKind.TEST_FAILOVER));
         }
-        if (groupsChanged && !objects.cached(ResourceKind.RECOVERY_PLAN).isEmpty()) {
+        if (groupsChanged && !plans.cached().isEmpty()) {
             allPlans.schedule(DELAY);
         }
     }
 
     private void enqueueAll() {
         assignment = null;
-        objects.cached(ResourceKind.RECOVERY_PLAN).keySet().forEach(queue::enqueue);
+        plans.cached().forEach(plan -> queue.enqueue(plan.name()));
     }
 
     private Optional<Instant> reconcile(String name) {
-        CustomResourceFact plan = objects.cached(ResourceKind.RECOVERY_PLAN, name).orElse(null);
+        var plan = plans.cached(name).orElse(null);
         if (plan == null) {
             return Optional.empty();
         }
@@ -104,9 +104,8 @@ public final class RecoveryPlans implements Capability {
             assignment = observer.assignment(inventory);
         }
         RecoveryPlanStatus.SiteRecovery part = assignment.describe(name);
-        RecoveryPlanStatus before =
-                ResourceJson.read("status", plan.status(), RecoveryPlanStatus.class);
-        RecoveryPlanSpec spec = ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class);
+        RecoveryPlanStatus before = plan.status();
+        RecoveryPlanSpec spec = plan.spec();
         RecoveryPlanStatus status =
                 PlanReadiness.of(
                                 spec,
@@ -114,21 +113,21 @@ public final class RecoveryPlans implements Capability {
                                 before,
                                 inventory,
                                 newRuns(name, before),
-                                hooks.of(name, plan, now),
+                                hooks.of(plan, now),
                                 now)
                         .with(part)
                         .withWarnings(warnings(plan, spec, inventory));
         if (!status.equals(before)) {
-            objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
+            plans.writeStatus(plan, status);
             if (before.groupCount() != null && status.groupCount() == null) {
-                warnOfInvalid(name, plan, status, now);
+                warnOfInvalid(plan, status, now);
             }
         }
         return hooks.expiry(plan);
     }
 
     private List<String> warnings(
-            CustomResourceFact plan, RecoveryPlanSpec spec, Inventory inventory) {
+            TypedResource<?, ?> plan, RecoveryPlanSpec spec, Inventory inventory) {
         return Stream.concat(
                         KeptTestWarnings.of(spec, inventory, KeptTests.places(services)).stream(),
                         hooks.warnings(plan).stream())
@@ -137,16 +136,10 @@ public final class RecoveryPlans implements Capability {
     }
 
     /** Whoever deletes a group with kubectl or Git is not looking at its plans. */
-    private void warnOfInvalid(
-            String name, CustomResourceFact plan, RecoveryPlanStatus status, Instant now) {
-        new Events(ports)
-                .write(
-                        ports.quorum(),
-                        new Events.InvolvedObject(
-                                ResourceKind.RECOVERY_PLAN,
-                                ports.tenant().namespace(),
-                                name,
-                                plan.meta().uid()),
+    private void warnOfInvalid(TypedResource<?, ?> plan, RecoveryPlanStatus status, Instant now) {
+        plans.named(plan.name())
+                .recordEvent(
+                        plan.meta().uid(),
                         "PlanInvalid",
                         "The plan has become invalid: "
                                 + Objects.requireNonNull(status.conditions()).getFirst().message(),
@@ -157,22 +150,22 @@ public final class RecoveryPlans implements Capability {
     /** Finished runs may be kept for years, so only those that the status lacks are parsed. */
     private List<Run> newRuns(String plan, RecoveryPlanStatus status) {
         Instant until = status.history() == null ? Instant.MIN : status.history().until();
-        return objects.cached(ResourceKind.RECOVERY_RUN).entrySet().stream()
-                .filter(
-                        run ->
-                                isMeasurement(run.getValue())
-                                        && run.getValue().spec().path("plan").asText().equals(plan)
-                                        && Instant.parse(
-                                                        run.getValue()
-                                                                .status()
-                                                                .path("finishedAt")
-                                                                .asText())
-                                                .isAfter(until))
-                .map(run -> Run.of(run.getKey(), run.getValue()))
+        return runs.cached().stream()
+                .filter(run -> measuredPlan(run).filter(plan::equals).isPresent())
+                .filter(run -> Instant.parse(statusField(run, "finishedAt")).isAfter(until))
+                .map(Runs::of)
                 .toList();
     }
 
-    private static boolean isMeasurement(CustomResourceFact run) {
-        return run.spec().has("plan") && run.status().path("phase").asText().equals("Completed");
+    /** The plan of a completed run. */
+    private static Optional<String> measuredPlan(
+            TypedResource<RecoveryRunSpec, RecoveryRunStatus> run) {
+        return statusField(run, "phase").equals("Completed")
+                ? run.readableSpec().map(RecoveryRunSpec::plan)
+                : Optional.empty();
+    }
+
+    private static String statusField(TypedResource<?, ?> run, String name) {
+        return run.fact().status().path(name).asText();
     }
 }

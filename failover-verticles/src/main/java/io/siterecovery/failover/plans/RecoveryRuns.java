@@ -3,11 +3,9 @@ package io.siterecovery.failover.plans;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.RequestStatusWriter;
 import io.siterecovery.failover.adapter.RequesterLookup;
 import io.siterecovery.failover.adapter.RequesterPolicyCheck;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -22,16 +20,19 @@ import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunStart;
 import io.siterecovery.failover.core.plan.SitePolicy;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.Runs;
 import io.siterecovery.failover.view.facts.Change;
-import io.siterecovery.model.ApiGroups;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.OrdererPolicy;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryDecisionStatus;
 import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
+import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -60,10 +61,11 @@ public final class RecoveryRuns implements Capability {
 
     private final DeploymentServices services;
     private final TenantRuntime runtime;
-    private final PlanObjects objects;
+    private final ResourceStore<RecoveryPlanSpec, RecoveryPlanStatus> plans;
+    private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
+    private final ResourceStore<RecoveryDecisionSpec, RecoveryDecisionStatus> decisions;
     private final RunObserver observer;
     private final RunReports reports;
-    private final RequestStatusWriter statuses;
     private final RequesterLookup requesters;
     private final RequesterLookup deciders;
     private final ReconcileQueue<String> queue;
@@ -79,11 +81,12 @@ public final class RecoveryRuns implements Capability {
     public RecoveryRuns(DeploymentServices services) {
         this.services = services;
         this.runtime = services.runtime();
-        this.objects = new PlanObjects(services);
-        this.observer = new RunObserver(services, objects);
+        this.plans = services.store(TypedKind.RECOVERY_PLAN);
+        this.runs = services.store(TypedKind.RECOVERY_RUN);
+        this.decisions = services.store(TypedKind.RECOVERY_DECISION);
+        this.observer = new RunObserver(services);
         this.hooks = new HookJobs(services);
         this.reports = new RunReports(services.ports());
-        this.statuses = new RequestStatusWriter(services.ports(), services.view(), RUN);
         this.requesters = new RequesterLookup(services.ports(), services.view(), RUN);
         this.deciders = new RequesterLookup(services.ports(), services.view(), DECISION);
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
@@ -91,18 +94,17 @@ public final class RecoveryRuns implements Capability {
 
     @Override
     public void changed(ChangeBatch batch) {
-        boolean concernsRuns = batch.everything();
-        if (batch.everything()) {
-            objects.cached(RUN).keySet().forEach(this::track);
-            objects.cached(DECISION).values().forEach(this::enqueueRunOf);
-        }
+        Set<String> changedRuns = batch.namesIn(runs);
+        changedRuns.forEach(this::track);
+        batch.namesIn(decisions)
+                .forEach(
+                        name ->
+                                decisions
+                                        .cached(name)
+                                        .flatMap(RecoveryRuns::awaitedRun)
+                                        .ifPresent(queue::enqueue));
+        boolean concernsRuns = batch.everything() || !changedRuns.isEmpty();
         for (Change change : batch.changes()) {
-            if (change instanceof Change.Resource run && run.is(RUN)) {
-                track(run.object().name());
-                concernsRuns = true;
-            } else if (change instanceof Change.Resource decision && decision.is(DECISION)) {
-                objects.cached(DECISION, decision.object().name()).ifPresent(this::enqueueRunOf);
-            }
             concernsRuns |=
                     change instanceof Change.Operation
                             || change instanceof Change.Group
@@ -117,29 +119,35 @@ public final class RecoveryRuns implements Capability {
     /** Each group causes several changes, and each of them would rewrite the whole status. */
     private void enqueueAfterWindow(String name) {
         int steps =
-                objects.cached(RUN, name).map(run -> run.status().path("steps").size()).orElse(0);
+                runs.cached(name)
+                        .flatMap(TypedResource::readableStatus)
+                        .map(RecoveryRunStatus::steps)
+                        .map(List::size)
+                        .orElse(0);
         queue.enqueueAfter(name, ChangeWindow.of(steps));
     }
 
     private void track(String name) {
-        if (objects.cached(RUN, name)
-                .filter(
-                        run ->
-                                !RequestPolicy.hasEnded(run)
-                                        || run.finalizers().contains(ApiGroups.FINALIZER)
-                                        || (run.spec().path("release").asBoolean()
-                                                && Run.of(name, run).awaitsRelease()))
-                .isPresent()) {
+        if (runs.cached(name).filter(RecoveryRuns::isOpen).isPresent()) {
             open.add(name);
         } else {
             open.remove(name);
         }
     }
 
-    private void enqueueRunOf(CustomResourceFact decision) {
-        if (!RequestPolicy.hasEnded(decision)) {
-            queue.enqueue(decision.spec().path("run").asText());
-        }
+    private static boolean isOpen(TypedResource<RecoveryRunSpec, RecoveryRunStatus> run) {
+        return !RequestPolicy.hasEnded(run.fact())
+                || run.hasFinalizer()
+                || (run.specMatches(spec -> Boolean.TRUE.equals(spec.release()))
+                        && Runs.of(run).awaitsRelease());
+    }
+
+    /** The run that has yet to accept or ignore a decision. */
+    private static Optional<String> awaitedRun(
+            TypedResource<RecoveryDecisionSpec, RecoveryDecisionStatus> decision) {
+        return RequestPolicy.hasEnded(decision.fact())
+                ? Optional.empty()
+                : decision.readableSpec().map(RecoveryDecisionSpec::run);
     }
 
     private Optional<Instant> reconcile(String name) {
@@ -148,27 +156,26 @@ public final class RecoveryRuns implements Capability {
         }
         List<Answer> answers = answers(name);
         // A decision must not be ignored because the view does not show its step waiting yet.
-        Optional<CustomResourceFact> fact =
-                answers.isEmpty() ? objects.cached(RUN, name) : objects.read(RUN, name);
-        Optional<Run> run = fact.map(found -> Run.of(name, found));
+        var resource = answers.isEmpty() ? runs.cached(name) : runs.read(name);
+        Optional<Run> run = resource.map(Runs::of);
         if (run.isPresent() && run.get().hasStarted() && !run.get().hasEnded()) {
-            return advance(run.get(), fact.orElseThrow(), answers);
+            return advance(run.get(), resource.orElseThrow(), answers);
         }
         answers.forEach(answer -> answer(answer, Answers.withoutOpenRun(answer, run)));
         if (run.isPresent() && run.get().hasEnded()) {
             effects.remove(run.get().meta().uid());
-            if (run.get().awaitsRelease()
-                    && !fact.orElseThrow().finalizers().contains(ApiGroups.FINALIZER)) {
-                return release(run.get(), fact.orElseThrow());
+            if (run.get().awaitsRelease() && !resource.orElseThrow().hasFinalizer()) {
+                return release(run.get(), resource.orElseThrow());
             }
-            statuses.removeFinalizer(objects.key(RUN, name), fact.orElseThrow());
+            runs.removeFinalizer(resource.orElseThrow());
             return Optional.empty();
         }
-        return run.flatMap(unstarted -> start(unstarted, fact.orElseThrow()));
+        return run.flatMap(unstarted -> start(unstarted, resource.orElseThrow()));
     }
 
     /** Nothing else in the status of a finished run may change, since its report has a digest. */
-    private Optional<Instant> release(Run run, CustomResourceFact fact) {
+    private Optional<Instant> release(
+            Run run, TypedResource<RecoveryRunSpec, RecoveryRunStatus> resource) {
         List<String> problems =
                 new RunEffects(services, () -> {})
                         .carryOut(run, new RunEffect.ResumeVms(run.target(), run.suspended()));
@@ -180,19 +187,14 @@ public final class RecoveryRuns implements Capability {
                 ResourceJson.write(run.status())
                         .put("observedGeneration", run.meta().generation())
                         .put("releasedAt", runtime.now().toString());
-        objects.writeStatus(
-                RUN,
-                run.name(),
-                fact,
-                ResourceJson.read("status", status, RecoveryRunStatus.class));
+        runs.writeStatus(resource, ResourceJson.read("status", status, RecoveryRunStatus.class));
         return Optional.empty();
     }
 
-    private Optional<Instant> start(Run run, CustomResourceFact fact) {
-        Optional<CustomResourceFact> plan =
-                Optional.ofNullable(run.spec().plan())
-                        .flatMap(name -> objects.read(ResourceKind.RECOVERY_PLAN, name));
-        Optional<String> requester = requesters.awaitOf(ref(RUN, run.name()), fact);
+    private Optional<Instant> start(
+            Run run, TypedResource<RecoveryRunSpec, RecoveryRunStatus> resource) {
+        var plan = Optional.ofNullable(run.spec().plan()).flatMap(plans::read);
+        Optional<String> requester = requesters.awaitOf(resource.ref(), resource.fact());
         boolean approversVerified =
                 !run.isEmergency()
                         && await(
@@ -203,14 +205,7 @@ public final class RecoveryRuns implements Capability {
                                 .isPresent();
         HookChecks checks =
                 plan.filter(_ -> !run.isEmergency() || run.isDryRun())
-                        .map(
-                                found ->
-                                        hooks.check(
-                                                String.valueOf(run.spec().plan()),
-                                                ResourceJson.read(
-                                                        "spec",
-                                                        found.spec(),
-                                                        RecoveryPlanSpec.class)))
+                        .map(found -> hooks.check(found.name(), found.spec()))
                         .orElseGet(hooks::unread);
         Instant now = runtime.now();
         Optional<RecoveryRunStatus> first =
@@ -218,21 +213,24 @@ public final class RecoveryRuns implements Capability {
                         run,
                         new RunStart.Observed(
                                 now,
-                                plan,
+                                plan.map(TypedResource::fact),
                                 observer.inventory(now),
                                 requester,
-                                RequestPolicy.isRestored(fact),
+                                RequestPolicy.isRestored(resource.fact()),
                                 approversVerified,
                                 checks));
         if (first.isEmpty()) {
             return observer.nextInventory(now)
                     .or(() -> Optional.of(run.meta().createdAt().plus(RunStart.LIST_TIMEOUT)));
         }
-        store(run, fact, first.get(), now);
+        store(run, resource, first.get(), now);
         return Optional.empty();
     }
 
-    private Optional<Instant> advance(Run run, CustomResourceFact fact, List<Answer> answers) {
+    private Optional<Instant> advance(
+            Run run,
+            TypedResource<RecoveryRunSpec, RecoveryRunStatus> resource,
+            List<Answer> answers) {
         RunEffects outcomes =
                 effects.computeIfAbsent(
                         run.meta().uid(),
@@ -244,7 +242,7 @@ public final class RecoveryRuns implements Capability {
                         : decidePlan(run, answers, outcomes);
         Instant now = runtime.now();
         if (!decision.next().equals(run.status())) {
-            store(run, fact, decision.next(), now);
+            store(run, resource, decision.next(), now);
         }
         if (runtime.isActive()) {
             outcomes.execute(run, decision.effects());
@@ -275,35 +273,37 @@ public final class RecoveryRuns implements Capability {
                                         && step.seconds() == null
                                         && step.childUid() != null)
                 .map(step -> Objects.requireNonNull(step.child()))
-                .filter(child -> objects.cached(RUN, child).isEmpty())
-                .forEach(child -> objects.read(RUN, child));
+                .filter(child -> runs.cached(child).isEmpty())
+                .forEach(child -> runs.read(child));
         Map<String, Optional<Run>> children = new HashMap<>();
         return SitePolicy.decide(
                 run,
                 observer.observe(run, answers, Map.of(), outcomes, runtime.now()),
-                child ->
-                        children.computeIfAbsent(
-                                child,
-                                name ->
-                                        objects.cached(RUN, name)
-                                                .map(found -> Run.of(name, found))));
+                child -> children.computeIfAbsent(child, name -> runs.cached(name).map(Runs::of)));
     }
 
     /** Only the API server can tell a deleted child from one that the view lacks. */
     private void confirmAbsences(Run run) {
-        ResourceKind kind = run.isTest() ? ResourceKind.TEST_FAILOVER : ResourceKind.FAILOVER;
+        ResourceStore<?, ?> children =
+                run.isTest()
+                        ? services.store(TypedKind.TEST_FAILOVER)
+                        : services.store(TypedKind.FAILOVER);
         for (RecoveryRunStatus.Step step : run.steps()) {
             if (step.isGroup()
                     && step.child() != null
                     && (run.isTest() || (step.seconds() == null && step.childUid() != null))
-                    && objects.cached(kind, step.child()).isEmpty()) {
-                objects.read(kind, step.child());
+                    && children.cached(step.child()).isEmpty()) {
+                children.read(step.child());
             }
         }
     }
 
-    private void store(Run run, CustomResourceFact fact, RecoveryRunStatus next, Instant now) {
-        statuses.store(objects.key(RUN, run.name()), fact, ResourceJson.write(next));
+    private void store(
+            Run run,
+            TypedResource<RecoveryRunSpec, RecoveryRunStatus> resource,
+            RecoveryRunStatus next,
+            Instant now) {
+        runs.writeRequestStatus(resource, next);
         runtime.report(
                 () ->
                         Urgency.TELLS.during(
@@ -314,36 +314,26 @@ public final class RecoveryRuns implements Capability {
     }
 
     private List<Answer> answers(String run) {
-        return objects.cached(DECISION).entrySet().stream()
-                .filter(
-                        e ->
-                                !RequestPolicy.hasEnded(e.getValue())
-                                        && e.getValue().spec().path("run").asText().equals(run))
-                .sorted(Comparator.comparing(e -> e.getValue().meta().createdAt()))
+        return decisions.cached().stream()
+                .filter(decision -> awaitedRun(decision).filter(run::equals).isPresent())
+                .sorted(Comparator.comparing(decision -> decision.meta().createdAt()))
                 .map(
-                        e ->
+                        decision ->
                                 new Answer(
-                                        e.getKey(),
-                                        e.getValue().meta().uid(),
-                                        ResourceJson.read(
-                                                "spec",
-                                                e.getValue().spec(),
-                                                RecoveryDecisionSpec.class),
-                                        deciders.awaitOf(ref(DECISION, e.getKey()), e.getValue())))
+                                        decision.name(),
+                                        decision.meta().uid(),
+                                        decision.spec(),
+                                        deciders.awaitOf(decision.ref(), decision.fact())))
                 .toList();
     }
 
     private void answer(Answer answer, RecoveryDecisionStatus status) {
-        objects.cached(DECISION, answer.name())
+        decisions
+                .cached(answer.name())
                 .filter(
                         decision ->
                                 decision.meta().uid().equals(answer.uid())
-                                        && !RequestPolicy.hasEnded(decision))
-                .ifPresent(
-                        decision -> objects.writeStatus(DECISION, answer.name(), decision, status));
-    }
-
-    private ObjectRef ref(ResourceKind kind, String name) {
-        return new ObjectRef(FactKey.QUORUM, kind, services.tenant().namespace(), name);
+                                        && !RequestPolicy.hasEnded(decision.fact()))
+                .ifPresent(decision -> decisions.writeStatus(decision, status));
     }
 }

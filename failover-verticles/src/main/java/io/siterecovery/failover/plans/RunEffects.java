@@ -2,14 +2,21 @@ package io.siterecovery.failover.plans;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.TestFailoverSpec;
+import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
@@ -39,7 +46,9 @@ final class RunEffects {
     Optional<Room> room = Optional.empty();
 
     private final DeploymentServices services;
-    private final PlanObjects objects;
+    private final ResourceStore<FailoverSpec, FailoverStatus> failovers;
+    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> tests;
+    private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
     private final HookJobs hooks;
     private final Runnable enqueue;
 
@@ -48,7 +57,9 @@ final class RunEffects {
 
     RunEffects(DeploymentServices services, Runnable enqueue) {
         this.services = services;
-        this.objects = new PlanObjects(services);
+        this.failovers = services.store(TypedKind.FAILOVER);
+        this.tests = services.store(TypedKind.TEST_FAILOVER);
+        this.runs = services.store(TypedKind.RECOVERY_RUN);
         this.hooks = new HookJobs(services);
         this.enqueue = enqueue;
     }
@@ -73,26 +84,21 @@ final class RunEffects {
     private Future<?> execute(Run run, RunEffect effect) {
         return switch (effect) {
             case RunEffect.CreateFailover(var name, var spec, var annotations) ->
-                    create(ResourceKind.FAILOVER, name, spec, annotations);
+                    create(failovers, name, spec, annotations);
             case RunEffect.ReleaseFailover(var name, var uid) ->
-                    objects.set(ResourceKind.FAILOVER, name, uid, "hold", false);
+                    failovers.named(name).setFlag(uid, "hold", false);
             case RunEffect.CancelFailover(var name, var uid) ->
-                    objects.set(ResourceKind.FAILOVER, name, uid, "cancel", true);
+                    failovers.named(name).setFlag(uid, "cancel", true);
             case RunEffect.CreateRun(var name, var spec, var annotations) ->
-                    create(ResourceKind.RECOVERY_RUN, name, spec, annotations);
+                    create(runs, name, spec, annotations);
             case RunEffect.CancelRun(var name, var uid) ->
-                    objects.set(ResourceKind.RECOVERY_RUN, name, uid, "cancel", true);
+                    runs.named(name).setFlag(uid, "cancel", true);
             case RunEffect.CreateTest(var name, var spec) ->
-                    create(
-                            ResourceKind.TEST_FAILOVER,
-                            name,
-                            spec,
-                            Map.of(ApiGroups.RUN_UID, run.meta().uid()));
+                    create(tests, name, spec, Map.of(ApiGroups.RUN_UID, run.meta().uid()));
             case RunEffect.ReleaseTest(var name, var uid) ->
-                    objects.set(ResourceKind.TEST_FAILOVER, name, uid, "shared/hold", false);
+                    tests.named(name).setFlag(uid, "shared/hold", false);
             case RunEffect.DeleteTest(var name, var uid) ->
-                    objects.delete(
-                            ResourceKind.TEST_FAILOVER, name, uid, DeletionReason.TEST_ENDED);
+                    tests.named(name).delete(uid, DeletionReason.TEST_ENDED);
             // The Job is read again in a moment, which shows whether these calls had an effect.
             case RunEffect.StartHook start ->
                     atSite(
@@ -123,15 +129,16 @@ final class RunEffects {
      * A create that the API server forbids fails its step, so that the other groups do not stay
      * stopped.
      */
-    private Future<?> create(
-            ResourceKind kind, String name, Record spec, Map<String, String> annotations) {
-        return objects.create(kind, name, spec, annotations)
+    private <S extends Record> Future<?> create(
+            ResourceStore<S, ?> store, String name, S spec, Map<String, String> annotations) {
+        return store.create(name, spec, annotations)
                 .recover(
                         e ->
                                 !isRefusal(e)
                                         ? Future.failedFuture(e)
                                         // An earlier create may have succeeded without an answer.
-                                        : objects.get(kind, name)
+                                        : store.named(name)
+                                                .read()
                                                 .onSuccess(
                                                         found -> {
                                                             if (found.isEmpty()) {

@@ -25,12 +25,12 @@ import io.siterecovery.failover.core.plan.RunObservation.Owned;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.Runs;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
-import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +45,10 @@ final class RunObserver {
 
     private final DeploymentServices services;
     private final GroupViews views;
-    private final PlanObjects objects;
 
-    RunObserver(DeploymentServices services, PlanObjects objects) {
+    RunObserver(DeploymentServices services) {
         this.services = services;
         this.views = services.views();
-        this.objects = objects;
     }
 
     Inventory inventory(Instant now) {
@@ -67,13 +65,9 @@ final class RunObserver {
 
     PlanAssignment assignment(Inventory inventory) {
         Map<String, RecoveryPlanSpec> plans = new HashMap<>();
-        objects.cached(ResourceKind.RECOVERY_PLAN)
-                .forEach(
-                        (name, plan) ->
-                                plans.put(
-                                        name,
-                                        ResourceJson.read(
-                                                "spec", plan.spec(), RecoveryPlanSpec.class)));
+        services.store(TypedKind.RECOVERY_PLAN)
+                .cached()
+                .forEach(plan -> plans.put(plan.name(), plan.spec()));
         return new PlanAssignment(plans, inventory);
     }
 
@@ -113,20 +107,20 @@ final class RunObserver {
             Map<String, HookState> jobs,
             RunEffects outcomes,
             Instant now) {
-        List<Run> others = new ArrayList<>();
-        objects.cached(ResourceKind.RECOVERY_RUN)
-                .forEach(
-                        (name, fact) -> {
-                            if (!name.equals(run.name())
-                                    && fact.status().has("plan")
-                                    && !RequestPolicy.hasEnded(fact)) {
-                                others.add(Run.of(name, fact));
-                            }
-                        });
+        List<Run> others =
+                services.store(TypedKind.RECOVERY_RUN).cached().stream()
+                        .filter(other -> !other.name().equals(run.name()))
+                        .filter(other -> !RequestPolicy.hasEnded(other.fact()))
+                        .filter(other -> other.status().plan() != null)
+                        .map(Runs::of)
+                        .toList();
         return new RunObservation(
                 now,
-                name -> objects.cached(ResourceKind.FAILOVER, name),
-                name -> objects.cached(ResourceKind.TEST_FAILOVER, name),
+                name -> services.store(TypedKind.FAILOVER).cached(name).map(TypedResource::fact),
+                name ->
+                        services.store(TypedKind.TEST_FAILOVER)
+                                .cached(name)
+                                .map(TypedResource::fact),
                 jobs,
                 Map.copyOf(outcomes.rejected),
                 Map.copyOf(outcomes.done),

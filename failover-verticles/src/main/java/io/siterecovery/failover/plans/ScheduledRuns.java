@@ -1,57 +1,44 @@
 package io.siterecovery.failover.plans;
 
-import static io.vertx.core.Future.await;
-
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.adapter.ResourceStore;
+import io.siterecovery.failover.adapter.TestScheduler;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.Inventory;
 import io.siterecovery.failover.core.plan.PlanResolver;
 import io.siterecovery.failover.core.request.RequestPolicy;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.testfailover.CopyNames;
-import io.siterecovery.failover.core.testfailover.CronSchedule;
-import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy;
-import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.ScheduledTest;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.view.facts.Change;
-import io.siterecovery.model.ApiGroups;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunSpec;
-import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.Urgency;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Creates the test runs that the plans' {@code testSchedule} requires, and deletes old ones. */
 public final class ScheduledRuns implements Capability {
 
-    private static final ResourceKind PLAN = ResourceKind.RECOVERY_PLAN;
-    private static final ResourceKind RUN = ResourceKind.RECOVERY_RUN;
-
-    /** Interval of the checks while a due test waits for a failover or another run. */
-    private static final Duration RECHECK = Duration.ofSeconds(30);
-
     /** Leaves room for the time in the name of a run. */
     private static final int MAX_PREFIX = 200;
 
     private final DeploymentServices services;
-    private final PlanObjects objects;
+    private final ResourceStore<RecoveryPlanSpec, RecoveryPlanStatus> plans;
+    private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
+    private final TestScheduler<RecoveryRunSpec, RecoveryRunStatus> scheduler;
     private final RunObserver observer;
     private final ReconcileQueue<String> queue;
 
@@ -62,79 +49,45 @@ public final class ScheduledRuns implements Capability {
 
     public ScheduledRuns(DeploymentServices services) {
         this.services = services;
-        this.objects = new PlanObjects(services);
-        this.observer = new RunObserver(services, objects);
+        this.plans = services.store(TypedKind.RECOVERY_PLAN);
+        this.runs = services.store(TypedKind.RECOVERY_RUN);
+        this.scheduler = new TestScheduler<>(runs, ScheduledRuns::hasEnded);
+        this.observer = new RunObserver(services);
         this.queue = services.runtime().queue(_ -> Urgency.TELLS, this::reconcile);
     }
 
     @Override
     public void changed(ChangeBatch batch) {
-        if (batch.everything()) {
-            objects.cached(PLAN).keySet().forEach(queue::enqueue);
-        }
+        batch.namesIn(plans).forEach(queue::enqueue);
         for (Change change : batch.changes()) {
-            if (change instanceof Change.Resource plan && plan.is(PLAN)) {
-                queue.enqueue(plan.object().name());
-            } else if (change instanceof Change.Resource run && run.is(RUN)) {
-                objects.cached(RUN, run.object().name())
-                        .filter(RequestPolicy::hasEnded)
-                        .ifPresent(ended -> queue.enqueue(ended.spec().path("plan").asText()));
+            if (change instanceof Change.Resource run && run.is(ResourceKind.RECOVERY_RUN)) {
+                runs.cached(run.object().name())
+                        .filter(ScheduledRuns::hasEnded)
+                        .flatMap(TypedResource::readableSpec)
+                        .map(RecoveryRunSpec::plan)
+                        .ifPresent(queue::enqueue);
             }
         }
     }
 
     private Optional<Instant> reconcile(String name) {
-        CustomResourceFact plan = objects.cached(PLAN, name).orElse(null);
-        if (plan == null || !plan.spec().has("testSchedule") || !services.runtime().isActive()) {
+        var plan = plans.cached(name);
+        Optional<TestSchedule> schedule = plan.map(found -> found.spec().testSchedule());
+        if (schedule.isEmpty() || !services.runtime().isActive()) {
             served.remove(name);
             return Optional.empty();
         }
-        RecoveryPlanSpec spec = ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class);
-        TestSchedule schedule = Objects.requireNonNull(spec.testSchedule());
-        CronSchedule times;
-        try {
-            times = ScheduledTestPolicy.times(schedule);
-        } catch (IllegalArgumentException reportedInCondition) {
-            return Optional.empty();
-        }
-        Instant now = services.runtime().now();
-        List<ScheduledTest> made = made(name);
-        made.stream()
-                .map(ScheduledTest::due)
-                .max(Instant::compareTo)
-                .ifPresent(due -> served.put(name, due));
-        ScheduledTestPolicy.Step step =
-                ScheduledTestPolicy.next(
-                        schedule,
-                        times,
-                        plan.meta().createdAt(),
-                        at -> at.equals(served.get(name)),
-                        made,
-                        now);
-        for (String old : step.surplus()) {
-            objects.cached(RUN, old)
-                    .ifPresent(
-                            run ->
-                                    await(
-                                            objects.delete(
-                                                    RUN,
-                                                    old,
-                                                    run.meta().uid(),
-                                                    DeletionReason.HISTORY_LIMIT)));
-        }
-        if (step.due().isPresent()) {
-            Inventory inventory = observer.inventory(now);
-            if (!inventory.complete() || isBusy()) {
-                return Optional.of(now.plus(RECHECK));
-            }
-            create(name, plan, schedule, standbySite(spec, inventory), step.due().get());
-        }
-        return Optional.of(step.until());
+        return scheduler.reconcile(
+                new ScheduledPlan(plan.orElseThrow()), schedule.get(), services.runtime().now());
+    }
+
+    private static boolean hasEnded(TypedResource<?, ?> run) {
+        return RequestPolicy.hasEnded(run.fact());
     }
 
     private boolean isBusy() {
         return services.views().groups().stream().anyMatch(services.views()::isInOperation)
-                || !objects.cached(RUN).values().stream().allMatch(RequestPolicy::hasEnded);
+                || !runs.cached().stream().allMatch(ScheduledRuns::hasEnded);
     }
 
     /** If the groups are not all at one site, the run is refused and says so. */
@@ -155,82 +108,66 @@ public final class ScheduledRuns implements Capability {
         return failedOver ? services.tenant().primary() : dr.name();
     }
 
-    private List<ScheduledTest> made(String plan) {
-        List<ScheduledTest> made = new ArrayList<>();
-        objects.cached(RUN)
-                .forEach(
-                        (name, run) -> {
-                            try {
-                                Instant due =
-                                        Instant.parse(
-                                                run.meta()
-                                                        .annotations()
-                                                        .getOrDefault(ApiGroups.SCHEDULED_FOR, ""));
-                                if (name.equals(runName(plan, due))
-                                        && run.spec().path("plan").asText().equals(plan)) {
-                                    made.add(
-                                            new ScheduledTest(
-                                                    name, due, RequestPolicy.hasEnded(run)));
-                                }
-                            } catch (DateTimeParseException createdByUser) {
-                                // Only the schedule's own runs count.
-                            }
-                        });
-        return made;
-    }
+    private final class ScheduledPlan implements TestScheduler.Subject<RecoveryRunSpec> {
 
-    private static String runName(String plan, Instant due) {
-        return ScheduledTestPolicy.name(
-                plan.length() <= MAX_PREFIX ? plan + "-test" : new CopyNames("-test").of(plan),
-                due);
-    }
+        private final TypedResource<RecoveryPlanSpec, RecoveryPlanStatus> plan;
 
-    private void create(
-            String name,
-            CustomResourceFact plan,
-            TestSchedule schedule,
-            String target,
-            Instant due) {
-        RecoveryRunSpec spec =
-                new RecoveryRunSpec(
-                        name,
-                        null,
-                        RecoveryRunSpec.TEST,
-                        target,
-                        null,
-                        "scheduled test",
-                        null,
-                        null,
-                        null,
-                        schedule.testNamespace(),
-                        null,
-                        null);
-        try {
-            await(
-                    objects.create(
-                            RUN,
-                            runName(name, due),
-                            spec,
-                            Map.of(ApiGroups.SCHEDULED_FOR, due.toString())));
-        } catch (KubernetesFailure failure) {
-            if (RunEffects.isRefusal(failure)) {
-                new Events(services.ports())
-                        .write(
-                                services.ports().quorum(),
-                                new Events.InvolvedObject(
-                                        PLAN,
-                                        services.tenant().namespace(),
-                                        name,
-                                        plan.meta().uid()),
-                                "TestNotOrdered",
-                                "failed to create the test scheduled for %s: %s. Apply the current CRDs and rbac-quorum.yaml"
-                                        .formatted(due, failure.message()),
-                                true,
-                                services.runtime().now());
-            } else if (failure.reason() != Reason.ALREADY_EXISTS) {
-                throw failure;
-            }
+        ScheduledPlan(TypedResource<RecoveryPlanSpec, RecoveryPlanStatus> plan) {
+            this.plan = plan;
         }
-        served.put(name, due);
+
+        @Override
+        public ObjectRef ref() {
+            return plan.ref();
+        }
+
+        @Override
+        public ObjectMeta meta() {
+            return plan.meta();
+        }
+
+        @Override
+        public String prefix() {
+            String name = plan.name();
+            return name.length() <= MAX_PREFIX ? name + "-test" : new CopyNames("-test").of(name);
+        }
+
+        @Override
+        public boolean isTestedBy(RecoveryRunSpec run) {
+            return plan.name().equals(run.plan());
+        }
+
+        @Override
+        public boolean hasRun(Instant due) {
+            return due.equals(served.get(plan.name()));
+        }
+
+        @Override
+        public void served(Instant due) {
+            served.put(plan.name(), due);
+        }
+
+        /** A test waits for failovers and for other runs. */
+        @Override
+        public Optional<RecoveryRunSpec> test(Instant due, TestSchedule schedule) {
+            Inventory inventory = observer.inventory(services.runtime().now());
+            if (!inventory.complete() || isBusy()) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    new RecoveryRunSpec(
+                            plan.name(),
+                            null,
+                            RecoveryRunSpec.TEST,
+                            standbySite(plan.spec(), inventory),
+                            null,
+                            "scheduled test",
+                            null,
+                            null,
+                            null,
+                            schedule.testNamespace(),
+                            null,
+                            null));
+        }
     }
 }

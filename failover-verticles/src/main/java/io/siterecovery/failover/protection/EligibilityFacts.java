@@ -4,7 +4,6 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.ownership.FencingToken;
@@ -13,11 +12,10 @@ import io.siterecovery.failover.core.protection.Eligibility.Policy;
 import io.siterecovery.failover.core.protection.Eligibility.Subject;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DrbdReplicationPolicySpec;
 import io.siterecovery.model.DrbdReplicationPolicySpec.Site;
-import io.siterecovery.model.MalformedResource;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.platform.KubernetesApi;
@@ -47,29 +45,22 @@ final class EligibilityFacts {
     /** All policies, with the clusters named as in the ProtectionZone. */
     List<Policy> policies() {
         List<Policy> policies = new ArrayList<>();
-        view.list(FactKey.QUORUM, ResourceKind.DRBD_REPLICATION_POLICY, tenant.namespace())
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof CustomResourceFact f && !f.meta().deleting()) {
-                                spec(f).ifPresent(s -> policies.add(new Policy(name, s)));
-                            }
-                        });
+        for (var policy :
+                view.resources(
+                        TypedKind.DRBD_REPLICATION_POLICY, FactKey.QUORUM, tenant.namespace())) {
+            if (!policy.meta().deleting() && policy.readableSpec().isPresent()) {
+                policies.add(new Policy(policy.name(), canonical(policy.spec())));
+            }
+        }
         return policies;
     }
 
-    private Optional<DrbdReplicationPolicySpec> spec(CustomResourceFact policy) {
-        try {
-            DrbdReplicationPolicySpec spec =
-                    ResourceJson.read("spec", policy.spec(), DrbdReplicationPolicySpec.class);
-            return Optional.of(
-                    new DrbdReplicationPolicySpec(
-                            spec.drbdProtocol(),
-                            spec.storageClassMappings(),
-                            canonical(spec.primaryCluster()),
-                            canonical(spec.drCluster())));
-        } catch (MalformedResource unreadable) {
-            return Optional.empty();
-        }
+    private DrbdReplicationPolicySpec canonical(DrbdReplicationPolicySpec spec) {
+        return new DrbdReplicationPolicySpec(
+                spec.drbdProtocol(),
+                spec.storageClassMappings(),
+                canonical(spec.primaryCluster()),
+                canonical(spec.drCluster()));
     }
 
     private Site canonical(Site site) {

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Deletes DRBDVolumes whose creation reached a site only after their request was gone. Their
@@ -20,14 +20,11 @@ record OrphanedVolumes(Ports ports, TenantView view, RequestList requests, Volum
         for (String cluster : List.of(ports.tenant().primary(), ports.tenant().dr())) {
             for (String namespace :
                     List.copyOf(view.namespaces(cluster, ResourceKind.DRBD_VOLUME))) {
-                Map.copyOf(view.list(cluster, ResourceKind.DRBD_VOLUME, namespace))
-                        .forEach(
-                                (name, fact) -> {
-                                    if (fact instanceof CustomResourceFact volume
-                                            && isOrphaned(namespace, name, volume)) {
-                                        writes.delete(cluster, namespace, name, volume);
-                                    }
-                                });
+                for (var volume : view.resources(TypedKind.DRBD_VOLUME, cluster, namespace)) {
+                    if (isOrphaned(namespace, volume.name(), volume.fact())) {
+                        writes.delete(volume);
+                    }
+                }
             }
         }
     }

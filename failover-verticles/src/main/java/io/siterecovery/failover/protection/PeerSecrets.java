@@ -54,7 +54,7 @@ final class PeerSecrets {
         try {
             for (String cluster : List.of(ports.tenant().primary(), ports.tenant().dr())) {
                 Optional<String> owner =
-                        observer.fact(cluster, request, volume).map(fact -> fact.meta().uid());
+                        observer.volume(cluster, request, volume).map(found -> found.meta().uid());
                 if (owner.isEmpty()) {
                     return Optional.of(
                             "DRBDVolume %s was deleted on %s".formatted(volume, cluster));

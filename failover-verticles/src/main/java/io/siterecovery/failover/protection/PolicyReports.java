@@ -1,60 +1,49 @@
 package io.siterecovery.failover.protection;
 
-import static io.vertx.core.Future.await;
-
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.protection.Eligibility;
 import io.siterecovery.failover.core.protection.Eligibility.Policy;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.DrbdReplicationPolicySpec;
 import io.siterecovery.model.DrbdReplicationPolicyStatus;
-import io.siterecovery.model.MalformedResource;
-import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.JsonPatch;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /** Writes into the status of each DRBDReplicationPolicy whether ProtectionRequests can use it. */
 final class PolicyReports {
 
     private final Ports ports;
-    private final TenantView view;
+    private final ResourceStore<DrbdReplicationPolicySpec, DrbdReplicationPolicyStatus> policies;
     private final EligibilityFacts subjects;
 
     PolicyReports(Ports ports, TenantView view, EligibilityFacts subjects) {
         this.ports = ports;
-        this.view = view;
+        this.policies = new ResourceStore<>(ports, view, TypedKind.DRBD_REPLICATION_POLICY);
         this.subjects = subjects;
     }
 
     void report(Instant now) {
-        String namespace = ports.tenant().namespace();
         for (Policy policy : subjects.policies()) {
-            Optional<CustomResourceFact> fact =
-                    view.get(
-                            CustomResourceFact.class,
-                            FactKey.QUORUM,
-                            ResourceKind.DRBD_REPLICATION_POLICY,
-                            namespace,
-                            policy.name());
-            if (fact.isPresent()) {
-                report(policy, fact.get(), now);
-            }
+            policies.cached(policy.name()).ifPresent(object -> report(policy, object, now));
         }
     }
 
-    private void report(Policy policy, CustomResourceFact fact, Instant now) {
+    private void report(
+            Policy policy,
+            TypedResource<DrbdReplicationPolicySpec, DrbdReplicationPolicyStatus> object,
+            Instant now) {
         List<String> faults =
                 Eligibility.faults(policy, List.of(ports.tenant().primary(), ports.tenant().dr()));
         String state = faults.isEmpty() ? "Active" : "Failed";
         String message = String.join("; ", faults);
-        long generation = fact.meta().generation();
-        if (isReported(fact, state, message, generation)) {
+        long generation = object.meta().generation();
+        if (object.readableStatus()
+                .filter(stored -> isReported(stored, state, message, generation))
+                .isPresent()) {
             return;
         }
         Condition condition =
@@ -65,44 +54,17 @@ final class PolicyReports {
                         message,
                         now,
                         generation);
-        FactKey key =
-                new FactKey(
-                        FactKey.QUORUM,
-                        ResourceKind.DRBD_REPLICATION_POLICY.qualified(),
-                        ports.tenant().namespace(),
-                        policy.name());
-        JsonPatch patch =
-                JsonPatch.create()
-                        .testVersion(fact.meta().resourceVersion())
-                        .add(
-                                "/status",
-                                ResourceJson.write(
-                                        new DrbdReplicationPolicyStatus(
-                                                state, generation, List.of(condition))));
-        await(
-                ResponseFacts.storeResponse(
-                        view,
-                        key,
-                        ports.quorum()
-                                .patchStatus(
-                                        ResourceKind.DRBD_REPLICATION_POLICY,
-                                        key.namespace(),
-                                        key.name(),
-                                        patch)));
+        policies.writeStatus(
+                object, new DrbdReplicationPolicyStatus(state, generation, List.of(condition)));
     }
 
     private static boolean isReported(
-            CustomResourceFact fact, String state, String message, long generation) {
-        try {
-            DrbdReplicationPolicyStatus stored =
-                    ResourceJson.read("status", fact.status(), DrbdReplicationPolicyStatus.class);
-            return state.equals(stored.state())
-                    && stored.observedGeneration() != null
-                    && stored.observedGeneration() == generation
-                    && stored.conditions() != null
-                    && stored.conditions().stream().anyMatch(c -> c.message().equals(message));
-        } catch (MalformedResource unreadable) {
-            return false;
-        }
+            DrbdReplicationPolicyStatus stored, String state, String message, long generation) {
+
+        return state.equals(stored.state())
+                && stored.observedGeneration() != null
+                && stored.observedGeneration() == generation
+                && stored.conditions() != null
+                && stored.conditions().stream().anyMatch(c -> c.message().equals(message));
     }
 }

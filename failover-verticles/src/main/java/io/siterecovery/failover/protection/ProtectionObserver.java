@@ -20,12 +20,13 @@ import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.MalformedResource;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.platform.KubernetesJson;
@@ -91,18 +92,17 @@ final class ProtectionObserver {
     private Replica replica(String cluster, Request request, Disk disk) {
         boolean answers =
                 view.reachability(cluster).filter(ReachabilityFact::reachable).isPresent();
-        Optional<CustomResourceFact> fact = fact(cluster, request, disk.volume());
+        var volume = volume(cluster, request, disk.volume());
         try {
             DrbdVolumeStatus status =
-                    fact.map(f -> ResourceJson.read("status", f.status(), DrbdVolumeStatus.class))
-                            .orElse(DrbdVolumeStatus.NONE);
+                    volume.map(TypedResource::status).orElse(DrbdVolumeStatus.NONE);
             return new Replica(
                     cluster,
                     answers,
-                    fact.map(f -> ResourceJson.read("spec", f.spec(), DrbdVolumeSpec.class)),
+                    volume.map(TypedResource::spec),
                     status,
-                    fact.filter(f -> isSettled(f, status)).isPresent(),
-                    fact.map(f -> f.meta().resourceVersion()).orElse(""));
+                    volume.filter(v -> isSettled(v.fact(), status)).isPresent(),
+                    volume.map(v -> v.meta().resourceVersion()).orElse(""));
         } catch (MalformedResource unreadable) {
             return new Replica(
                     cluster, answers, Optional.empty(), DrbdVolumeStatus.NONE, false, "");
@@ -115,14 +115,10 @@ final class ProtectionObserver {
     }
 
     /** A DRBDVolume of the request; empty also if another request has created it. */
-    Optional<CustomResourceFact> fact(String cluster, Request request, String volume) {
-        return view.get(
-                        CustomResourceFact.class,
-                        cluster,
-                        ResourceKind.DRBD_VOLUME,
-                        request.spec().vmNamespace(),
-                        volume)
-                .filter(found -> !isOfAnother(found, request));
+    Optional<TypedResource<DrbdVolumeSpec, DrbdVolumeStatus>> volume(
+            String cluster, Request request, String name) {
+        return view.resource(TypedKind.DRBD_VOLUME, cluster, request.spec().vmNamespace(), name)
+                .filter(found -> !isOfAnother(found.fact(), request));
     }
 
     /** A request that was restored from a backup has a new uid, and keeps its DRBDVolumes. */
@@ -133,11 +129,8 @@ final class ProtectionObserver {
         }
         return !request.uid().equals(origin)
                 && new RequestList(ports, view)
-                        .facts().values().stream()
-                                .anyMatch(
-                                        fact ->
-                                                fact instanceof CustomResourceFact other
-                                                        && other.meta().uid().equals(origin));
+                        .store().cached().stream()
+                                .anyMatch(other -> other.meta().uid().equals(origin));
     }
 
     Optional<String> group(Request request) {

@@ -3,11 +3,9 @@ package io.siterecovery.failover.protection;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.Fallbacks;
-import io.siterecovery.failover.adapter.RequestStatusWriter;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.adapter.StartRequests;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -27,10 +25,12 @@ import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.CustomKind.Trait;
+import io.siterecovery.model.ProtectionRequestSpec;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
@@ -58,7 +58,7 @@ public final class ProtectionRequests implements Capability {
     private final Ports ports;
     private final Fallbacks fallbacks;
     private final TenantRuntime runtime;
-    private final RequestStatusWriter objects;
+    private final ResourceStore<ProtectionRequestSpec, ProtectionRequestStatus> objects;
     private final RequestList requests;
     private final EligibilityFacts subjects;
     private final ProtectionObserver observer;
@@ -67,7 +67,6 @@ public final class ProtectionRequests implements Capability {
     private final VolumeMirror mirror;
     private final SyncRateEstimator pace = new SyncRateEstimator();
     private final RestartLock restarts = new RestartLock();
-    private final Events events;
     private final ReconcileQueue<String> queue;
     private final ReconcileLoop policies;
 
@@ -79,14 +78,13 @@ public final class ProtectionRequests implements Capability {
         this.fallbacks = new Fallbacks(ports);
         this.runtime = services.runtime();
         TenantView view = services.view();
-        this.objects = new RequestStatusWriter(ports, view, ResourceKind.PROTECTION_REQUEST);
+        this.objects = services.store(TypedKind.PROTECTION_REQUEST);
         this.requests = new RequestList(ports, view);
         this.subjects = new EligibilityFacts(ports, view);
         this.observer = new ProtectionObserver(ports, view, services.views());
         this.volumes = new VolumeWrites(ports, view, observer);
         this.nodes = new ReplicaNodes(ports, view, services.views(), observer);
         this.mirror = new VolumeMirror(ports, view, observer);
-        this.events = new Events(ports);
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         PolicyReports reports = new PolicyReports(ports, view, subjects);
         this.policies =
@@ -112,7 +110,7 @@ public final class ProtectionRequests implements Capability {
             if (ports.tenant().usesDrbdOperator()) {
                 policies.enqueue();
             }
-            requests.facts().keySet().forEach(queue::enqueue);
+            objects.cached().forEach(request -> queue.enqueue(request.name()));
         }
     }
 
@@ -135,17 +133,13 @@ public final class ProtectionRequests implements Capability {
         };
     }
 
-    private FactKey key(String name) {
-        return new FactKey(
-                FactKey.QUORUM,
-                ResourceKind.PROTECTION_REQUEST.qualified(),
-                ports.tenant().namespace(),
-                name);
+    private TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> resource(
+            Request request) {
+        return objects.typed(request.name(), request.fact());
     }
 
     private Optional<Instant> reconcile(String name) {
-        Optional<Request> found =
-                objects.cached(key(name)).flatMap(fact -> RequestList.read(name, fact));
+        Optional<Request> found = objects.cached(name).flatMap(RequestList::read);
         if (found.isEmpty() || runtime.isClosed()) {
             pace.forget(name);
             validatedAt.remove(name);
@@ -164,7 +158,7 @@ public final class ProtectionRequests implements Capability {
 
     private void refuse(Request request, Instant now) {
         if (request.deleting()) {
-            objects.removeFinalizer(key(request.name()), request.fact());
+            objects.removeFinalizer(resource(request));
         } else if (!LINSTOR.equals(request.status().message())) {
             store(request, request.status().in("Failed", null, LINSTOR, now));
         }
@@ -297,7 +291,7 @@ public final class ProtectionRequests implements Capability {
             }
             case ProtectionStep.RemoveFinalizer() -> {
                 mirror.mirror(request, observed.now());
-                objects.removeFinalizer(key(request.name()), request.fact());
+                objects.removeFinalizer(resource(request));
                 pace.forget(request.name());
                 yield Optional.empty();
             }
@@ -392,10 +386,8 @@ public final class ProtectionRequests implements Capability {
     }
 
     private void store(Request request, ProtectionRequestStatus next) {
-        objects.store(
-                key(request.name()),
-                request.fact(),
-                ResourceJson.write(next.observing(request.fact().meta().generation())));
+        objects.writeRequestStatus(
+                resource(request), next.observing(request.fact().meta().generation()));
     }
 
     private void report(Request request, ProtectionRequestStatus next, Instant now) {
@@ -408,16 +400,12 @@ public final class ProtectionRequests implements Capability {
                 .addKeyValue("step", next.step())
                 .addKeyValue("reason", next.message())
                 .log("protection request step");
-        events.write(
-                ports.quorum(),
-                new Events.InvolvedObject(
-                        ResourceKind.PROTECTION_REQUEST,
-                        ports.tenant().namespace(),
-                        request.name(),
-                        request.uid()),
-                Objects.requireNonNullElse(next.step(), String.valueOf(next.phase())),
-                String.valueOf(next.message()),
-                "Failed".equals(next.phase()),
-                now);
+        objects.named(request.name())
+                .recordEvent(
+                        request.uid(),
+                        Objects.requireNonNullElse(next.step(), String.valueOf(next.phase())),
+                        String.valueOf(next.message()),
+                        "Failed".equals(next.phase()),
+                        now);
     }
 }

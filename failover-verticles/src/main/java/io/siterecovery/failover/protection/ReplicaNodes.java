@@ -2,7 +2,6 @@ package io.siterecovery.failover.protection;
 
 import static io.vertx.core.Future.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -18,6 +17,8 @@ import io.siterecovery.failover.core.protection.ReplicaSiting.Neighbor;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.PodAffinity;
 import io.siterecovery.platform.KubernetesJson;
@@ -121,22 +122,24 @@ final class ReplicaNodes {
     private List<String> chosen(String cluster, Request request) {
         var volumes =
                 ProtectionObserver.disks(request).stream()
-                        .flatMap(disk -> observer.fact(cluster, request, disk.volume()).stream())
+                        .flatMap(disk -> observer.volume(cluster, request, disk.volume()).stream())
                         .toList();
         Stream<List<String>> placed =
                 volumes.stream()
-                        .map(volume -> volume.status().path("nodeName").asText(""))
+                        .map(
+                                volume ->
+                                        volume.readableStatus()
+                                                .map(DrbdVolumeStatus::nodeName)
+                                                .orElse(""))
                         .filter(node -> !node.isEmpty())
                         .map(List::of);
         Stream<List<String>> planned =
                 volumes.stream()
                         .map(
                                 volume ->
-                                        volume.spec()
-                                                .path("nodes")
-                                                .valueStream()
-                                                .map(JsonNode::asText)
-                                                .toList());
+                                        volume.readableSpec()
+                                                .map(DrbdVolumeSpec::nodes)
+                                                .orElse(List.of()));
         return Stream.concat(placed, planned).findFirst().orElse(List.of());
     }
 

@@ -2,9 +2,9 @@ package io.siterecovery.failover.protection;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.request.RequestPolicy;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ProtectionRequestSpec;
 import io.siterecovery.model.ProtectionRequestStatus;
-import io.siterecovery.model.ResourceJson;
 import java.util.Comparator;
 import java.util.Objects;
 
@@ -20,12 +20,8 @@ record Request(
             Comparator.comparing((Request r) -> r.fact().meta().createdAt())
                     .thenComparing(Request::name);
 
-    static Request of(String name, CustomResourceFact fact) {
-        return new Request(
-                name,
-                fact,
-                ResourceJson.read("spec", fact.spec(), ProtectionRequestSpec.class),
-                ResourceJson.read("status", fact.status(), ProtectionRequestStatus.class));
+    static Request of(TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> object) {
+        return new Request(object.name(), object.fact(), object.spec(), object.status());
     }
 
     String uid() {

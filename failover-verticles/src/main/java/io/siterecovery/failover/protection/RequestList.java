@@ -2,31 +2,28 @@ package io.siterecovery.failover.protection;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.ClusterFact;
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.MalformedResource;
+import io.siterecovery.model.ProtectionRequestSpec;
+import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ResourceKind;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Lists the ProtectionRequests of a deployment. Those that cannot be read are left out. */
 record RequestList(Ports ports, TenantView view) {
 
-    Map<String, ClusterFact> facts() {
-        return view.list(
-                FactKey.QUORUM, ResourceKind.PROTECTION_REQUEST, ports.tenant().namespace());
+    ResourceStore<ProtectionRequestSpec, ProtectionRequestStatus> store() {
+        return new ResourceStore<>(ports, view, TypedKind.PROTECTION_REQUEST);
     }
 
     List<Request> cached() {
-        return facts().entrySet().stream()
-                .filter(each -> each.getValue() instanceof CustomResourceFact)
-                .flatMap(each -> read(each.getKey(), (CustomResourceFact) each.getValue()).stream())
-                .toList();
+        return store().cached().stream().flatMap(object -> read(object).stream()).toList();
     }
 
     /** Reads the requests from the API server, bypassing the view. */
@@ -38,18 +35,19 @@ record RequestList(Ports ports, TenantView view) {
                                         ports.tenant().namespace(),
                                         null))
                 .stream()
-                .flatMap(
+                .map(
                         object ->
-                                read(
-                                        object.getMetadata().getName(),
-                                        ResponseFacts.customResource(object))
-                                        .stream())
+                                store().typed(
+                                                object.getMetadata().getName(),
+                                                ResponseFacts.customResource(object)))
+                .flatMap(object -> read(object).stream())
                 .toList();
     }
 
-    static Optional<Request> read(String name, CustomResourceFact fact) {
+    static Optional<Request> read(
+            TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> object) {
         try {
-            return Optional.of(Request.of(name, fact));
+            return Optional.of(Request.of(object));
         } catch (MalformedResource unreadable) {
             return Optional.empty();
         }

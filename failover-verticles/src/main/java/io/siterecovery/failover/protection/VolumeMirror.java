@@ -4,19 +4,19 @@ import static io.vertx.core.Future.await;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.Deletions;
-import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.ResourceHandle;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.JsonPatch;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.platform.KubernetesFailure.Reason;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -33,13 +33,13 @@ final class VolumeMirror {
     private static final Duration PROGRESS = Duration.ofSeconds(5);
 
     private final Ports ports;
-    private final TenantView view;
+    private final ResourceStore<DrbdVolumeSpec, DrbdVolumeStatus> copies;
     private final ProtectionObserver observer;
     private final Map<String, Instant> written = new HashMap<>();
 
     VolumeMirror(Ports ports, TenantView view, ProtectionObserver observer) {
         this.ports = ports;
-        this.view = view;
+        this.copies = new ResourceStore<>(ports, view, TypedKind.DRBD_VOLUME);
         this.observer = observer;
     }
 
@@ -61,14 +61,9 @@ final class VolumeMirror {
 
     private boolean mirror(String cluster, Request request, Disk disk, Instant now) {
         String name = cluster + "." + request.spec().vmNamespace() + "." + disk.volume();
-        Optional<CustomResourceFact> original = observer.fact(cluster, request, disk.volume());
-        Optional<CustomResourceFact> shown =
-                view.get(
-                        CustomResourceFact.class,
-                        FactKey.QUORUM,
-                        ResourceKind.DRBD_VOLUME,
-                        namespace(),
-                        name);
+        Optional<CustomResourceFact> original =
+                observer.volume(cluster, request, disk.volume()).map(TypedResource::fact);
+        Optional<CustomResourceFact> shown = copies.cached(name).map(TypedResource::fact);
         if (original.isEmpty()) {
             shown.ifPresent(copy -> remove(name, copy));
             return true;
@@ -82,14 +77,7 @@ final class VolumeMirror {
         if (!isDue(name, copy, original.get(), now)) {
             return false;
         }
-        updateView(
-                name,
-                ports.quorum()
-                        .patchStatus(
-                                ResourceKind.DRBD_VOLUME,
-                                namespace(),
-                                name,
-                                JsonPatch.create().add("/status", original.get().status())));
+        await(copies.named(name).overwriteStatus(original.get().status()));
         return true;
     }
 
@@ -111,48 +99,20 @@ final class VolumeMirror {
             CustomResourceFact original,
             Optional<CustomResourceFact> shown) {
         if (shown.isPresent()) {
-            return updateView(
-                    name,
-                    ports.quorum()
-                            .patch(
-                                    ResourceKind.DRBD_VOLUME,
-                                    namespace(),
-                                    name,
-                                    JsonPatch.create().replace("/spec", original.spec())));
+            return await(
+                    copies.named(name).patch(JsonPatch.create().replace("/spec", original.spec())));
         }
         GenericKubernetesResource copy =
-                VolumeObjects.volume(namespace(), name, request, original.spec());
+                VolumeObjects.volume(ports.tenant().namespace(), name, request, original.spec());
         copy.getMetadata().getAnnotations().put(ApiGroups.COPY_OF, original.meta().uid());
         VolumeObjects.own(copy, ResourceKind.PROTECTION_REQUEST, request.name(), request.uid());
-        return updateView(name, ports.quorum().create(ResourceKind.DRBD_VOLUME, copy));
+        return await(copies.named(name).create(copy));
     }
 
     private void remove(String name, CustomResourceFact copy) {
-        try {
-            await(
-                    new Deletions(ports)
-                            .delete(
-                                    ports.quorum(),
-                                    ResourceKind.DRBD_VOLUME,
-                                    namespace(),
-                                    name,
-                                    copy.meta().uid(),
-                                    DeletionReason.MIRROR_ORPHANED));
-        } catch (KubernetesFailure failure) {
-            if (failure.reason() != Reason.NOT_FOUND) {
-                throw failure;
-            }
-        }
+        ResourceHandle object = copies.named(name);
+        await(object.unlessGone(object.delete(copy.meta().uid(), DeletionReason.MIRROR_ORPHANED)));
         written.remove(name);
-        view.deleted(VolumeObjects.key(FactKey.QUORUM, namespace(), name));
-    }
-
-    private CustomResourceFact updateView(String name, Future<GenericKubernetesResource> write) {
-        FactKey key = VolumeObjects.key(FactKey.QUORUM, namespace(), name);
-        return ResponseFacts.customResource(await(ResponseFacts.storeResponse(view, key, write)));
-    }
-
-    private String namespace() {
-        return ports.tenant().namespace();
+        object.evict();
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -46,10 +45,6 @@ final class VolumeObjects {
         return vm.length() <= MAX_LABEL
                 ? vm
                 : vm.substring(0, MAX_LABEL).replaceFirst("[^a-z0-9]+$", "");
-    }
-
-    static FactKey key(String cluster, String namespace, String name) {
-        return new FactKey(cluster, ResourceKind.DRBD_VOLUME.qualified(), namespace, name);
     }
 
     private VolumeObjects() {}

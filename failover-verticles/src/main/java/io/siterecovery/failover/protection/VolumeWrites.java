@@ -4,8 +4,8 @@ import static io.vertx.core.Future.await;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.Deletions;
+import io.siterecovery.failover.adapter.ResourceHandle;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.protection.Eligibility.Planned;
@@ -14,8 +14,11 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.VolumeSpecs;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -30,14 +33,12 @@ import java.util.function.BiFunction;
 /** Writes the DRBDVolumes with which the DRBD Operators of both clusters replicate a VM's disks. */
 final class VolumeWrites {
 
-    private final Ports ports;
-    private final TenantView view;
+    private final ResourceStore<DrbdVolumeSpec, DrbdVolumeStatus> store;
     private final ProtectionObserver observer;
     private final PeerSecrets secrets;
 
     VolumeWrites(Ports ports, TenantView view, ProtectionObserver observer) {
-        this.ports = ports;
-        this.view = view;
+        this.store = new ResourceStore<>(ports, view, TypedKind.DRBD_VOLUME);
         this.observer = observer;
         this.secrets = new PeerSecrets(ports, observer);
     }
@@ -75,16 +76,14 @@ final class VolumeWrites {
 
     private Optional<String> create(
             String cluster, Request request, Disk disk, DrbdVolumeSpec spec) {
-        if (observer.fact(cluster, request, disk.volume()).isPresent()) {
+        if (observer.volume(cluster, request, disk.volume()).isPresent()) {
             return Optional.empty();
         }
         String namespace = request.spec().vmNamespace();
         GenericKubernetesResource volume =
                 VolumeObjects.volume(namespace, disk.volume(), request, ResourceJson.write(spec));
         try {
-            updateView(
-                    cluster,
-                    await(ports.cluster(cluster).create(ResourceKind.DRBD_VOLUME, volume)));
+            await(store.at(cluster, namespace, disk.volume()).create(volume));
             return Optional.empty();
         } catch (KubernetesFailure failure) {
             return switch (failure.reason()) {
@@ -103,19 +102,20 @@ final class VolumeWrites {
      * Adopts only this request's own DRBDVolume, because another request's may contain other data.
      */
     private Optional<String> takeOver(String cluster, Request request, Disk disk) {
-        Optional<GenericKubernetesResource> there =
+        String namespace = request.spec().vmNamespace();
+        // Not read through the store: the observer could take another request's volume for this
+        // one's.
+        Optional<GenericKubernetesResource> existing =
                 await(
-                        ports.cluster(cluster)
-                                .get(
-                                        ResourceKind.DRBD_VOLUME,
-                                        request.spec().vmNamespace(),
-                                        disk.volume()));
-        if (there.isEmpty()) {
+                        store.ports()
+                                .cluster(cluster)
+                                .get(ResourceKind.DRBD_VOLUME, namespace, disk.volume()));
+        if (existing.isEmpty()) {
             return Optional.empty();
         }
-        CustomResourceFact fact = ResponseFacts.customResource(there.get());
+        CustomResourceFact fact = ResponseFacts.customResource(existing.get());
         if (request.uid().equals(fact.meta().annotations().get(ApiGroups.ORIGIN_UID))) {
-            updateView(cluster, there.get());
+            store.at(cluster, namespace, disk.volume()).updateView(existing.get());
             return Optional.empty();
         }
         return Optional.of(
@@ -203,51 +203,27 @@ final class VolumeWrites {
                 JsonPatch.create()
                         .testVersion(replica.version())
                         .replace("/spec", ResourceJson.write(after));
-        await(
-                ResponseFacts.storeResponse(
-                        view,
-                        VolumeObjects.key(replica.cluster(), namespace, name),
-                        ports.cluster(replica.cluster())
-                                .patch(ResourceKind.DRBD_VOLUME, namespace, name, patch)));
+        await(store.at(replica.cluster(), namespace, name).patch(patch));
     }
 
     void delete(Request request) {
-        String namespace = request.spec().vmNamespace();
         for (String cluster : List.of(observer.here(request), observer.there(request))) {
             for (Disk disk : ProtectionObserver.disks(request)) {
-                observer.fact(cluster, request, disk.volume())
-                        .filter(fact -> !fact.meta().deleting())
-                        .ifPresent(fact -> delete(cluster, namespace, disk.volume(), fact));
+                observer.volume(cluster, request, disk.volume())
+                        .filter(volume -> !volume.meta().deleting())
+                        .ifPresent(this::delete);
             }
         }
     }
 
-    void delete(String cluster, String namespace, String name, CustomResourceFact fact) {
-        try {
-            await(
-                    new Deletions(ports)
-                            .delete(
-                                    ports.cluster(cluster),
-                                    ResourceKind.DRBD_VOLUME,
-                                    namespace,
-                                    name,
-                                    fact.meta().uid(),
-                                    DeletionReason.PROTECTION_REMOVED));
-        } catch (KubernetesFailure failure) {
-            if (failure.reason() == Reason.NOT_FOUND) {
-                view.notFound(VolumeObjects.key(cluster, namespace, name), fact);
-            } else if (failure.reason() != Reason.UNREACHABLE) {
-                throw failure;
-            }
-        }
-    }
-
-    private void updateView(String cluster, GenericKubernetesResource response) {
-        FactKey key =
-                VolumeObjects.key(
-                        cluster,
-                        response.getMetadata().getNamespace(),
-                        response.getMetadata().getName());
-        view.applyResponse(key, ResponseFacts.customResource(response));
+    void delete(TypedResource<DrbdVolumeSpec, DrbdVolumeStatus> volume) {
+        ResourceHandle object = store.handle(volume.ref());
+        unlessUnreachable(
+                () ->
+                        await(
+                                object.unlessGone(
+                                        object.delete(
+                                                volume.meta().uid(),
+                                                DeletionReason.PROTECTION_REMOVED))));
     }
 }

@@ -3,13 +3,11 @@ package io.siterecovery.failover.testfailovers;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DrbdVolumeStatus;
-import io.siterecovery.model.MalformedResource;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
@@ -40,25 +38,12 @@ record ReplicaPvcs(TenantView view, KubernetesApi cluster, String namespace) {
     /** The operator's statuses, by frontend PVC. */
     Map<String, DrbdVolumeStatus> replicas() {
         Map<String, DrbdVolumeStatus> replicas = new HashMap<>();
-        view.list(cluster.name(), ResourceKind.DRBD_VOLUME, namespace)
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof CustomResourceFact volume) {
-                                status(volume)
-                                        .filter(status -> status.frontendPVC() != null)
-                                        .ifPresent(s -> replicas.put(s.frontendPVC(), s));
-                            }
-                        });
-        return replicas;
-    }
-
-    private static Optional<DrbdVolumeStatus> status(CustomResourceFact volume) {
-        try {
-            return Optional.of(
-                    ResourceJson.read("status", volume.status(), DrbdVolumeStatus.class));
-        } catch (MalformedResource unreadable) {
-            return Optional.empty();
+        for (var volume : view.resources(TypedKind.DRBD_VOLUME, cluster.name(), namespace)) {
+            volume.readableStatus()
+                    .filter(status -> status.frontendPVC() != null)
+                    .ifPresent(status -> replicas.put(status.frontendPVC(), status));
         }
+        return replicas;
     }
 
     Backing backing(String claim) {

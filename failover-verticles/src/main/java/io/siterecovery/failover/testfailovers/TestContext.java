@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.testfailover.CopyNames;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestObservation.Sharing;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpec.Probe;
 import io.siterecovery.model.TestFailoverSpec.Shared;
@@ -20,20 +21,30 @@ import java.util.Optional;
 /** The input for one reconcile of a test: its spec, status and group. */
 record TestContext(
         TestId id,
-        CustomResourceFact fact,
-        TestFailoverSpec spec,
-        TestFailoverStatus status,
+        TypedResource<TestFailoverSpec, TestFailoverStatus> resource,
         GroupId group,
         GroupObservation observed,
         Instant now) {
 
+    CustomResourceFact fact() {
+        return resource.fact();
+    }
+
+    TestFailoverSpec spec() {
+        return resource.spec();
+    }
+
+    TestFailoverStatus status() {
+        return resource.status();
+    }
+
     String uid() {
-        return fact.meta().uid();
+        return fact().meta().uid();
     }
 
     /** A run exists only on the quorum cluster, so a test at a site cannot be part of one. */
     Optional<Shared> shared() {
-        return Optional.ofNullable(spec.shared()).filter(_ -> id.isOnQuorum());
+        return Optional.ofNullable(spec().shared()).filter(_ -> id.isOnQuorum());
     }
 
     /** The label value of the test's objects, which the tests of one run share. */
@@ -61,29 +72,29 @@ record TestContext(
     }
 
     List<TestFailoverStatus.Disk> disks() {
-        return Objects.requireNonNullElse(status.disks(), List.of());
+        return Objects.requireNonNullElse(status().disks(), List.of());
     }
 
     String namespace() {
-        return Objects.requireNonNullElse(spec.testNamespace(), CopyNames.DEFAULT_NAMESPACE);
+        return Objects.requireNonNullElse(spec().testNamespace(), CopyNames.DEFAULT_NAMESPACE);
     }
 
     /** Whether the test is still queued. */
     boolean isWaiting() {
-        return spec.startBefore() != null && status.cluster() == null;
+        return spec().startBefore() != null && status().cluster() == null;
     }
 
     boolean isTooLate() {
-        return isWaiting() && now.isAfter(spec.startBefore());
+        return isWaiting() && now.isAfter(spec().startBefore());
     }
 
     List<Probe> probes() {
-        TestFailoverSpec.Verification configured = spec.verification();
+        TestFailoverSpec.Verification configured = spec().verification();
         return configured == null || configured.probes() == null ? List.of() : configured.probes();
     }
 
     boolean checksGuestAgents() {
-        TestFailoverSpec.Verification configured = spec.verification();
+        TestFailoverSpec.Verification configured = spec().verification();
         return configured == null || !Boolean.FALSE.equals(configured.dataConsistency());
     }
 }

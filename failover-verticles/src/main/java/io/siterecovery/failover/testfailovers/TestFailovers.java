@@ -1,8 +1,8 @@
 package io.siterecovery.failover.testfailovers;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.RequesterLookup;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -21,8 +21,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.MalformedResource;
-import io.siterecovery.model.ResourceJson;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
@@ -54,7 +53,7 @@ public final class TestFailovers implements Capability {
     private final TenantRuntime runtime;
     private final TenantView view;
     private final GroupViews views;
-    private final TestStore store;
+    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
     private final TestProgress progress;
     private final TestSnapshots snapshots;
     private final TestDisks disks;
@@ -74,7 +73,7 @@ public final class TestFailovers implements Capability {
                 new IsolationJob(
                         Objects.requireNonNullElse(
                                 ports.tenant().zone().testIsolation(), TestIsolation.DEFAULT));
-        this.store = new TestStore(ports, view);
+        this.store = services.store(TypedKind.TEST_FAILOVER);
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         this.progress =
                 new TestProgress(
@@ -101,7 +100,7 @@ public final class TestFailovers implements Capability {
     public void changed(ChangeBatch batch) {
         Set<TestId> due = new LinkedHashSet<>(open);
         if (batch.everything()) {
-            due.addAll(store.all());
+            store.cachedEverywhere().forEach(test -> due.add(TestId.of(test)));
         }
         for (Change change : batch.changes()) {
             if (change instanceof Change.Resource test && test.is(ResourceKind.TEST_FAILOVER)) {
@@ -117,38 +116,28 @@ public final class TestFailovers implements Capability {
     }
 
     private Optional<Instant> reconcile(TestId id) {
-        Optional<CustomResourceFact> found = store.cached(id);
+        var found = view.resource(TypedKind.TEST_FAILOVER, id.cluster(), id.namespace(), id.name());
         if (found.isEmpty()) {
             forget(id);
             return Optional.empty();
         }
-        CustomResourceFact fact = found.get();
-        TestFailoverSpec spec;
-        TestFailoverStatus status;
-        try {
-            spec = ResourceJson.read("spec", fact.spec(), TestFailoverSpec.class);
-            status = TestStore.status(fact);
-        } catch (MalformedResource unreadable) {
+        var resource = found.get();
+        if (resource.readableSpec().isEmpty() || resource.readableStatus().isEmpty()) {
             return Optional.empty();
         }
-        if (status.removedAt() != null && !fact.meta().deleting()) {
+        TestFailoverStatus status = resource.status();
+        if (status.removedAt() != null && !resource.meta().deleting()) {
             forget(id);
             return Optional.empty();
         }
-        GroupId group = group(id, spec);
+        GroupId group = group(id, resource.spec());
         if (!runtime.mayActFor(group, views.ownership(group))) {
             return Optional.empty();
         }
         Instant now = runtime.now();
         TestContext test =
                 new TestContext(
-                        id,
-                        fact,
-                        spec,
-                        status,
-                        group,
-                        views.observe(group, runtime.instanceId(), now),
-                        now);
+                        id, resource, group, views.observe(group, runtime.instanceId(), now), now);
         open.add(id);
         return execute(test, TestFailoverPolicy.next(status, observe(test)));
     }
@@ -231,7 +220,7 @@ public final class TestFailovers implements Capability {
                 case TestStep.Verify() -> progress.enter(test, machines.verify(test, site(test)));
                 case TestStep.Remove() -> remove(test);
                 case TestStep.RemoveFinalizer() -> {
-                    store.removeFinalizer(test.id(), test.fact());
+                    store.removeFinalizer(test.resource());
                     forget(test.id());
                     yield Optional.empty();
                 }

@@ -1,7 +1,8 @@
 package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.model.ResourceKind;
+import io.siterecovery.failover.view.facts.Facts;
+import io.siterecovery.failover.view.facts.TypedResource;
 
 /**
  * Identifies a TestFailover.
@@ -14,8 +15,8 @@ record TestId(String cluster, String namespace, String name) {
         return new TestId(key.cluster(), key.namespace(), key.name());
     }
 
-    FactKey key() {
-        return new FactKey(cluster, ResourceKind.TEST_FAILOVER.qualified(), namespace, name);
+    static TestId of(TypedResource<?, ?> test) {
+        return of(Facts.key(test.ref()));
     }
 
     boolean isOnQuorum() {

@@ -7,12 +7,14 @@ import io.siterecovery.events.operation.TestFailoverEnded;
 import io.siterecovery.events.operation.TestFailoverEnded.Part;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.RequesterLookup;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.testfailover.TestEvaluation;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
@@ -35,7 +37,7 @@ final class TestProgress {
     private static final Report NOTHING = new Report(null, null, null, null);
 
     private final Ports ports;
-    private final TestStore store;
+    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
     private final RequesterLookup requesters;
     private final Consumer<TestId> enqueue;
     private final Events events;
@@ -44,7 +46,10 @@ final class TestProgress {
      * @param enqueue enqueues a test
      */
     TestProgress(
-            Ports ports, TestStore store, RequesterLookup requesters, Consumer<TestId> enqueue) {
+            Ports ports,
+            ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
+            RequesterLookup requesters,
+            Consumer<TestId> enqueue) {
         this.ports = ports;
         this.store = store;
         this.requesters = requesters;
@@ -60,7 +65,7 @@ final class TestProgress {
         if (next.equals(before)) {
             return Optional.of(test.now().plus(RECHECK));
         }
-        store.store(test.id(), test.fact(), next);
+        store.writeRequestStatus(test.resource(), next);
         if (!Objects.equals(before.phase(), next.phase())) {
             log(test, next);
         }

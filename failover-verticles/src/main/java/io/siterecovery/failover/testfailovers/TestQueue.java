@@ -2,12 +2,14 @@ package io.siterecovery.failover.testfailovers;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
 import io.siterecovery.platform.KubernetesApi;
@@ -32,10 +34,13 @@ final class TestQueue {
     }
 
     private final Ports ports;
-    private final TestStore store;
+    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
     private final GroupViews views;
 
-    TestQueue(Ports ports, TestStore store, GroupViews views) {
+    TestQueue(
+            Ports ports,
+            ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
+            GroupViews views) {
         this.ports = ports;
         this.store = store;
         this.views = views;
@@ -49,10 +54,10 @@ final class TestQueue {
                 return new Turn.Later("waiting for the failover of " + moves.get());
             }
         }
-        for (TestId other : store.all()) {
+        for (var resource : store.cachedEverywhere()) {
+            TestId other = TestId.of(resource);
             if (!other.equals(test.id())) {
-                Optional<String> first =
-                        store.cached(other).flatMap(fact -> waitsFor(test, other, fact));
+                Optional<String> first = waitsFor(test, other, resource);
                 if (first.isPresent()) {
                     return new Turn.Later(first.get());
                 }
@@ -63,8 +68,10 @@ final class TestQueue {
     }
 
     private static Optional<String> waitsFor(
-            TestContext test, TestId other, CustomResourceFact fact) {
-        TestFailoverStatus status = TestStore.status(fact);
+            TestContext test,
+            TestId other,
+            TypedResource<TestFailoverSpec, TestFailoverStatus> resource) {
+        TestFailoverStatus status = resource.status();
         WritePause pause = status.writePause();
         if (pause != null && pause.until() == null) {
             return Optional.of("waiting for the snapshot of " + other);
@@ -75,23 +82,22 @@ final class TestQueue {
         boolean hasNamespace =
                 status.cluster() != null
                         && status.removedAt() == null
-                        && !(other.isOnQuorum()
-                                && test.shared()
-                                        .filter(
-                                                run ->
-                                                        run.runUid()
-                                                                .equals(
-                                                                        fact.spec()
-                                                                                .at(
-                                                                                        "/shared/runUid")
-                                                                                .asText()))
-                                        .isPresent())
-                        && fact.spec().path("testNamespace").asText().equals(test.namespace());
+                        && resource.specMatches(
+                                spec ->
+                                        test.namespace().equals(spec.testNamespace())
+                                                && !(other.isOnQuorum()
+                                                        && isOfSameRun(test, spec)));
         return hasNamespace
                 ? Optional.of(
                         "waiting for namespace %s, which is in use by %s"
                                 .formatted(test.namespace(), other))
                 : Optional.empty();
+    }
+
+    private static boolean isOfSameRun(TestContext test, TestFailoverSpec other) {
+        TestFailoverSpec.Shared theirs = other.shared();
+        return theirs != null
+                && test.shared().filter(ours -> ours.runUid().equals(theirs.runUid())).isPresent();
     }
 
     /** Whether a namespace is free for the test with this uid. */

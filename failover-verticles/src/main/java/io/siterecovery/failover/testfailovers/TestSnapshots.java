@@ -1,10 +1,12 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.testfailovers.TestPlanner.Plan;
 import io.siterecovery.failover.testfailovers.TestQueue.Turn;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -33,7 +35,7 @@ final class TestSnapshots {
     /** How long a test waits for a new group or member to be set up at the standby site. */
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(1);
 
-    private final TestStore store;
+    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
     private final TestDisks disks;
     private final TestPlanner planner;
     private final TestQueue queue;
@@ -53,7 +55,7 @@ final class TestSnapshots {
 
     TestSnapshots(
             Ports ports,
-            TestStore store,
+            ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
             GroupViews views,
             TestDisks disks,
             TestPlanner planner,
@@ -118,7 +120,7 @@ final class TestSnapshots {
             case Plan.Ready(TestFailoverStatus next) -> {
                 // The status is stored first, so that the next instance knows of the snapshot and
                 // resumes the writes.
-                store.store(test.id(), test.fact(), next);
+                store.writeRequestStatus(test.resource(), next);
                 disks.requestSnapshots(test, next, () -> enqueue.accept(test.id()));
                 yield Optional.of(test.now().plus(RECHECK));
             }

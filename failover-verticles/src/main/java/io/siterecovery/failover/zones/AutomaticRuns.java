@@ -2,8 +2,8 @@ package io.siterecovery.failover.zones;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.ResourceHandle;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
@@ -15,8 +15,11 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.failover.view.Runs;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
-import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
 import java.time.Duration;
@@ -27,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,7 +42,6 @@ import org.slf4j.LoggerFactory;
 final class AutomaticRuns {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticRuns.class);
-    private static final ResourceKind RUN = ResourceKind.RECOVERY_RUN;
 
     private static final Set<KubernetesFailure.Reason> REFUSALS =
             Set.of(
@@ -49,7 +50,7 @@ final class AutomaticRuns {
                     KubernetesFailure.Reason.NOT_FOUND);
 
     private final DeploymentServices services;
-    private final ZoneEffects effects;
+    private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
     private final Supplier<Duration> delay;
     private final Function<GroupId, Result> response;
     private final BiConsumer<GroupId, Result.StartFailover> startAlone;
@@ -66,7 +67,7 @@ final class AutomaticRuns {
             Function<GroupId, Result> response,
             BiConsumer<GroupId, Result.StartFailover> startAlone) {
         this.services = services;
-        this.effects = new ZoneEffects(services.ports(), services.view());
+        this.runs = services.store(TypedKind.RECOVERY_RUN);
         this.delay = delay;
         this.response = response;
         this.startAlone = startAlone;
@@ -82,19 +83,6 @@ final class AutomaticRuns {
 
     private Optional<String> planOf(GroupId group) {
         return Optional.ofNullable(services.views().planStages().get(group)).map(PlanStage::plan);
-    }
-
-    private Map<String, CustomResourceFact> stored(ResourceKind kind) {
-        Map<String, CustomResourceFact> all = new TreeMap<>();
-        services.view()
-                .list(FactKey.QUORUM, kind, services.tenant().namespace())
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof CustomResourceFact object) {
-                                all.put(name, object);
-                            }
-                        });
-        return all;
     }
 
     private Optional<Instant> reconcile(String plan) {
@@ -125,7 +113,7 @@ final class AutomaticRuns {
         Collection<GroupId> alone = decision.alone();
         try {
             for (Run run : decision.unattend()) {
-                await(effects.makeUnattended(run.name(), run.meta().uid()));
+                await(runs.named(run.name()).setFlag(run.meta().uid(), "unattended", true));
             }
             decision.create().ifPresent(run -> create(plan, run));
         } catch (KubernetesFailure failure) {
@@ -154,16 +142,17 @@ final class AutomaticRuns {
                 .addKeyValue("run", run.name())
                 .addKeyValue("reason", run.spec().reason())
                 .log("starting automatic failover");
-        await(effects.createRun(run));
+        // Another instance may have created it, under the same name.
+        await(ResourceHandle.unlessExists(runs.create(run.name(), run.spec(), run.annotations())));
     }
 
     private List<Run> runs() {
-        return stored(RUN).entrySet().stream()
+        return runs.cached().stream()
                 .filter(
                         run ->
-                                !RequestPolicy.hasEnded(run.getValue())
-                                        || run.getKey().startsWith(AutomaticRun.PREFIX))
-                .map(run -> Run.of(run.getKey(), run.getValue()))
+                                !RequestPolicy.hasEnded(run.fact())
+                                        || run.name().startsWith(AutomaticRun.PREFIX))
+                .map(Runs::of)
                 .toList();
     }
 }

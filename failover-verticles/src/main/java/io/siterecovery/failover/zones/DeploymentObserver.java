@@ -1,6 +1,5 @@
 package io.siterecovery.failover.zones;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.findings.DeploymentState;
@@ -8,18 +7,19 @@ import io.siterecovery.failover.core.findings.DeploymentState.OpenFailover;
 import io.siterecovery.failover.core.findings.DeploymentState.OpenRun;
 import io.siterecovery.failover.core.findings.ReportedGroup;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.Runs;
 import io.siterecovery.failover.view.UnprotectedVms;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.RecoveryPlanStatus;
-import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UnprotectedVm;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** Collects what findings are derived from. */
 record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
@@ -51,15 +50,7 @@ record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
                                                 .stream())
                         .toList();
         Map<String, RecoveryPlanStatus> plans = new TreeMap<>();
-        objects(ResourceKind.RECOVERY_PLAN, _ -> true)
-                .forEach(
-                        (name, plan) ->
-                                plans.put(
-                                        name,
-                                        ResourceJson.read(
-                                                "status",
-                                                plan.status(),
-                                                RecoveryPlanStatus.class)));
+        objects(TypedKind.RECOVERY_PLAN).forEach(plan -> plans.put(plan.name(), plan.status()));
         boolean complete = views.absenceCounts(now);
         return new DeploymentState(
                 List.of(tenant.primary(), tenant.dr()),
@@ -77,59 +68,47 @@ record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
 
     private List<OpenFailover> failovers(List<ReportedGroup> groups) {
         List<OpenFailover> open = new ArrayList<>();
-        objects(ResourceKind.FAILOVER, DeploymentObserver::isOpen)
-                .forEach(
-                        (name, failover) ->
-                                groupOf(failover, groups)
-                                        .ifPresent(
-                                                group ->
-                                                        open.add(
-                                                                new OpenFailover(
-                                                                        name,
-                                                                        group,
-                                                                        failover.spec()
-                                                                                .has("reprotect"),
-                                                                        ResourceJson.read(
-                                                                                "status",
-                                                                                failover.status(),
-                                                                                FailoverStatus
-                                                                                        .class)))));
+        for (var failover : objects(TypedKind.FAILOVER)) {
+            if (isOpen(failover)
+                    && failover.specMatches(spec -> !Boolean.TRUE.equals(spec.dryRun()))) {
+                boolean reprotects = failover.spec().reprotect() != null;
+                groupOf(failover, groups)
+                        .map(
+                                group ->
+                                        new OpenFailover(
+                                                failover.name(),
+                                                group,
+                                                reprotects,
+                                                failover.status()))
+                        .ifPresent(open::add);
+            }
+        }
         return open;
     }
 
     /** Empty for a request that names no group. It is refused at once. */
     private static Optional<GroupId> groupOf(
-            CustomResourceFact failover, List<ReportedGroup> groups) {
-        JsonNode spec = failover.spec();
-        return Optional.ofNullable(failover.status().at("/operation/group").textValue())
-                .map(GroupId::parse)
-                .or(
-                        () ->
-                                groups.stream()
-                                        .map(ReportedGroup::id)
-                                        .filter(
-                                                id ->
-                                                        id.name()
-                                                                        .equals(
-                                                                                spec.path(
-                                                                                                "protectionGroup")
-                                                                                        .asText())
-                                                                && id.namespace()
-                                                                        .equals(
-                                                                                spec.path(
-                                                                                                "protectionGroupNamespace")
-                                                                                        .asText(
-                                                                                                id
-                                                                                                        .namespace())))
-                                        .findFirst());
+            TypedResource<FailoverSpec, FailoverStatus> failover, List<ReportedGroup> groups) {
+        FailoverStatus.Operation operation = failover.status().operation();
+        if (operation != null && operation.group() != null) {
+            return Optional.of(GroupId.parse(operation.group()));
+        }
+        String namespace = failover.spec().protectionGroupNamespace();
+        return groups.stream()
+                .map(ReportedGroup::id)
+                .filter(id -> id.name().equals(failover.spec().protectionGroup()))
+                .filter(id -> namespace == null || id.namespace().equals(namespace))
+                .findFirst();
     }
 
     /**
      * A site recovery shows through the runs of its plans and its Failovers, unless it is halted.
      */
     private List<OpenRun> runs() {
-        return objects(ResourceKind.RECOVERY_RUN, DeploymentObserver::isOpen).entrySet().stream()
-                .map(run -> Run.of(run.getKey(), run.getValue()))
+        return objects(TypedKind.RECOVERY_RUN).stream()
+                .filter(DeploymentObserver::isOpen)
+                .map(Runs::of)
+                .filter(run -> !run.isDryRun())
                 .filter(
                         run ->
                                 !run.isTest()
@@ -149,20 +128,12 @@ record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
                         .toList();
     }
 
-    private static boolean isOpen(CustomResourceFact request) {
-        return !RequestPolicy.hasEnded(request) && !request.spec().path("dryRun").asBoolean();
+    private static boolean isOpen(TypedResource<?, ?> request) {
+        return !RequestPolicy.hasEnded(request.fact());
     }
 
-    private Map<String, CustomResourceFact> objects(
-            ResourceKind kind, Predicate<CustomResourceFact> which) {
-        Map<String, CustomResourceFact> objects = new TreeMap<>();
-        view.list(FactKey.QUORUM, kind, tenant.namespace())
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof CustomResourceFact object && which.test(object)) {
-                                objects.put(name, object);
-                            }
-                        });
-        return objects;
+    private <S extends Record, T extends Record> List<TypedResource<S, T>> objects(
+            TypedKind<S, T> type) {
+        return view.resources(type, FactKey.QUORUM, tenant.namespace());
     }
 }

@@ -3,31 +3,25 @@ package io.siterecovery.failover.zones;
 import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.EventType;
 import io.siterecovery.events.Topics;
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.operation.FindingChanged;
 import io.siterecovery.events.operation.SiteDiagnosed;
-import io.siterecovery.failover.adapter.Deletions;
-import io.siterecovery.failover.adapter.Events;
-import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.ResourceHandle;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.adapter.SignedRequests;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
 import io.siterecovery.failover.core.findings.FindingLists;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.Finding;
-import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.JsonPatch;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;
@@ -37,47 +31,29 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the status of a ProtectionZone, and creates automatic Failovers. */
+/** Announces changes of a ProtectionZone's status, and creates automatic Failovers. */
 public final class ZoneEffects {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZoneEffects.class);
 
     private final Ports ports;
     private final TenantView view;
-    private final Events events;
 
     public ZoneEffects(Ports ports, TenantView view) {
         this.ports = ports;
         this.view = view;
-        this.events = new Events(ports);
-    }
-
-    public Future<?> writeStatus(CustomResourceFact zone, String name, ProtectionZoneStatus next) {
-        JsonPatch patch =
-                JsonPatch.create()
-                        .testVersion(zone.meta().resourceVersion())
-                        .add("/status", ResourceJson.write(next));
-        String namespace = ports.tenant().namespace();
-        return ResponseFacts.storeResponse(
-                view,
-                key(ResourceKind.PROTECTION_ZONE, name),
-                ports.quorum().patchStatus(ResourceKind.PROTECTION_ZONE, namespace, name, patch));
     }
 
     /** Reports a site status change as an Event and a Kafka record. */
-    public void report(CustomResourceFact zone, String name, SiteStatus site, Instant now) {
+    public void report(TypedResource<?, ?> zone, SiteStatus site, Instant now) {
         publish(site, now);
-        events.write(
-                ports.quorum(),
-                new Events.InvolvedObject(
-                        ResourceKind.PROTECTION_ZONE,
-                        ports.tenant().namespace(),
-                        name,
-                        zone.meta().uid()),
-                site.verdict(),
-                ZoneReport.described(site),
-                !site.verdict().equals("Healthy"),
-                now);
+        new ResourceHandle(ports, view, zone.ref())
+                .recordEvent(
+                        zone.meta().uid(),
+                        site.verdict(),
+                        ZoneReport.described(site),
+                        !site.verdict().equals("Healthy"),
+                        now);
     }
 
     void announce(FindingLists.Change change, Instant now) {
@@ -147,72 +123,20 @@ public final class ZoneEffects {
                         order.reason(),
                         false,
                         false);
-        return SignedRequests.create(
+        return ResourceHandle.unlessExists(
+                SignedRequests.create(
                         ports.quorum(),
                         ResourceKind.FAILOVER,
                         ports.tenant().namespace(),
                         order.name(),
                         Map.of(),
-                        Map.of("spec", ResourceJson.write(spec)))
-                .<Void>mapEmpty()
-                .recover(
-                        e ->
-                                e instanceof KubernetesFailure f
-                                                && f.reason() == Reason.ALREADY_EXISTS
-                                        ? Future.succeededFuture()
-                                        : Future.failedFuture(e));
-    }
-
-    /**
-     * Creates an automatic site recovery. Another instance may have created it, under the same
-     * name.
-     */
-    Future<?> createRun(RunEffect.CreateRun run) {
-        return ResponseFacts.storeResponse(
-                        view,
-                        key(ResourceKind.RECOVERY_RUN, run.name()),
-                        SignedRequests.create(
-                                ports.quorum(),
-                                ResourceKind.RECOVERY_RUN,
-                                ports.tenant().namespace(),
-                                run.name(),
-                                run.annotations(),
-                                Map.of("spec", ResourceJson.write(run.spec()))))
-                .<Void>mapEmpty()
-                .recover(
-                        e ->
-                                e instanceof KubernetesFailure f
-                                                && f.reason() == Reason.ALREADY_EXISTS
-                                        ? Future.succeededFuture()
-                                        : Future.failedFuture(e));
-    }
-
-    Future<?> makeUnattended(String run, String uid) {
-        JsonPatch patch =
-                JsonPatch.create().test("/metadata/uid", uid).add("/spec/unattended", true);
-        return ResponseFacts.storeResponse(
-                view,
-                key(ResourceKind.RECOVERY_RUN, run),
-                ports.quorum()
-                        .patch(ResourceKind.RECOVERY_RUN, ports.tenant().namespace(), run, patch));
+                        Map.of("spec", ResourceJson.write(spec))));
     }
 
     /** Deletes a refused automatic Failover, because the next one has the same name. */
     public Future<?> deleteFailover(String name, String uid) {
-        return ResponseFacts.evictIfNotFound(
-                view,
-                key(ResourceKind.FAILOVER, name),
-                new Deletions(ports)
-                        .delete(
-                                ports.quorum(),
-                                ResourceKind.FAILOVER,
-                                ports.tenant().namespace(),
-                                name,
-                                uid,
-                                DeletionReason.FAILOVER_RETRIED));
-    }
-
-    private FactKey key(ResourceKind kind, String name) {
-        return new FactKey(FactKey.QUORUM, kind.qualified(), ports.tenant().namespace(), name);
+        return new ResourceStore<>(ports, view, TypedKind.FAILOVER)
+                .named(name)
+                .delete(uid, DeletionReason.FAILOVER_RETRIED);
     }
 }

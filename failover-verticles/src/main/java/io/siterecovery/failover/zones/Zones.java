@@ -2,11 +2,9 @@ package io.siterecovery.failover.zones;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.ClusterFact;
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.adapter.FencePolicies;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -33,12 +31,14 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
-import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
@@ -82,6 +82,8 @@ public final class Zones implements Capability {
     private final GroupViews views;
     private final FencePolicies policies;
     private final ZoneEffects effects;
+    private final ResourceStore<ProtectionZoneSpec, ProtectionZoneStatus> zones;
+    private final ResourceStore<FailoverSpec, FailoverStatus> failovers;
     private final EventWriter kafka;
     private final Decisions decisions;
     private final ReconcileLoop sites;
@@ -106,6 +108,8 @@ public final class Zones implements Capability {
         this.views = services.views();
         this.policies = services.policies();
         this.effects = new ZoneEffects(services.ports(), view);
+        this.zones = services.store(TypedKind.PROTECTION_ZONE);
+        this.failovers = services.store(TypedKind.FAILOVER);
         this.kafka = services.ports().writer();
         this.decisions = services.decisions();
 
@@ -134,7 +138,7 @@ public final class Zones implements Capability {
     public void changed(ChangeBatch batch) {
         if (!findingsUpdate.isScheduled()
                 && batch.changes().stream().anyMatch(Zones::mayChangeFindings)
-                && !zones().isEmpty()) {
+                && !zones.cached().isEmpty()) {
             findingsUpdate.schedule(
                     MIN_WINDOW.plus(WINDOW_PER_GROUP.multipliedBy(views.groups().size())));
         }
@@ -159,10 +163,6 @@ public final class Zones implements Capability {
             case Change.Machines(_, var vms) -> !vms.isEmpty();
             default -> true;
         };
-    }
-
-    private Map<String, ClusterFact> zones() {
-        return view.list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace());
     }
 
     private void reportNow() {
@@ -193,7 +193,7 @@ public final class Zones implements Capability {
             last = diagnoses;
             reportDue = now.plus(ProtectionZoneStatus.REPORT_INTERVAL);
             try {
-                reportAll(diagnoses, now);
+                zones.cached().forEach(zone -> report(zone, diagnoses, now));
             } catch (RuntimeException e) {
                 dirty = true;
                 throw e;
@@ -241,21 +241,11 @@ public final class Zones implements Capability {
         return next.reportedFrom();
     }
 
-    private void reportAll(Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {
-        for (var entry : zones().entrySet()) {
-            if (entry.getValue() instanceof CustomResourceFact zone) {
-                report(entry.getKey(), zone, diagnoses, now);
-            }
-        }
-    }
-
     private void report(
-            String name,
-            CustomResourceFact zone,
+            TypedResource<ProtectionZoneSpec, ProtectionZoneStatus> zone,
             Map<ClusterId, Optional<Diagnosis>> diagnoses,
             Instant now) {
-        ProtectionZoneStatus before =
-                ResourceJson.read("status", zone.status(), ProtectionZoneStatus.class);
+        ProtectionZoneStatus before = zone.status();
         ProtectionZoneStatus next =
                 ZoneReport.of(before, diagnoses, zone.meta().generation(), now)
                         .with(usage.counted().isEmpty() ? before.limits() : usage.counted())
@@ -283,7 +273,10 @@ public final class Zones implements Capability {
         List<Finding> findings =
                 DeploymentFindings.of(
                         new DeploymentObserver(tenant, view, views)
-                                .observe(zone, next.withFindings(before.findings(), null), now));
+                                .observe(
+                                        zone.fact(),
+                                        next.withFindings(before.findings(), null),
+                                        now));
         next = next.withFindings(findings, before.reportedAt());
         listener.accept(next);
         Instant renewal =
@@ -298,7 +291,7 @@ public final class Zones implements Capability {
         if (views.isQuorumUnreachable()) {
             return;
         }
-        await(effects.writeStatus(zone, name, next.withFindings(findings, now)));
+        zones.writeStatus(zone, next.withFindings(findings, now));
         FindingLists.changes(announced == null ? before.findings() : announced, findings)
                 .forEach(change -> effects.announce(change, now));
         announced = findings;
@@ -309,7 +302,7 @@ public final class Zones implements Capability {
                     .addKeyValue("status", site.verdict())
                     .addKeyValue("checks", site.witnesses())
                     .log("site status changed");
-            effects.report(zone, name, site, now);
+            effects.report(zone, site, now);
         }
     }
 
@@ -366,15 +359,9 @@ public final class Zones implements Capability {
     }
 
     private Optional<Instant> startFailover(GroupId group, Result.StartFailover order) {
-        Optional<CustomResourceFact> earlier =
-                view.get(
-                        CustomResourceFact.class,
-                        FactKey.QUORUM,
-                        ResourceKind.FAILOVER,
-                        tenant.namespace(),
-                        order.name());
+        var earlier = failovers.cached(order.name());
         if (earlier.isPresent()) {
-            boolean refused = "Failed".equals(earlier.get().status().path("state").asText());
+            boolean refused = "Failed".equals(earlier.get().status().state());
             if (refused) {
                 await(effects.deleteFailover(order.name(), earlier.get().meta().uid()));
             }

@@ -27,6 +27,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.groups.MemberRemovalEffects;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.zones.ZoneEffects;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
@@ -147,8 +148,8 @@ class MissedDeletionsTest {
     @Test
     void the_status_of_a_test() {
         FactKey at = new FactKey(FactKey.QUORUM, TEST_FAILOVER.qualified(), home, "drill");
-        var orders = new RequestStatusWriter(ports, view, TEST_FAILOVER);
-        forgets(at, RESOURCE, () -> orders.store(at, RESOURCE, NOTHING));
+        var tests = new ResourceStore<>(ports, view, TypedKind.TEST_FAILOVER);
+        forgets(at, RESOURCE, () -> tests.named("drill").writeStatus("1", NOTHING));
     }
 
     /** No event of the watch is needed to see that a deleted object is gone. */

@@ -30,6 +30,7 @@ import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.failover.view.Ownerships;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -90,7 +91,7 @@ class FailoversTest {
     @Test
     void vms_are_not_stopped_before_that_step_is_stored() {
         CustomResourceFact order = requestThatClosedItsGroup();
-        new FailoverStore(cluster, "dr-prod", view)
+        new FailoverStore(services.store(TypedKind.FAILOVER))
                 .store(
                         new FailoverRecords(services.tenant()).read("move", order),
                         new Closing(PLAN, NOW.plusSeconds(60)),

@@ -12,6 +12,7 @@ import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.platform.KubernetesApi;
@@ -80,14 +81,15 @@ class PlanNamespacesTest {
                         List.of(),
                         ResourceJson.write(plan),
                         ResourceJson.mapper().createObjectNode());
-        return new HookCheckCache(
-                        SampleServices.of(
-                                SampleTenant.withNamespaces("ci", "cj"),
-                                view,
-                                cluster,
-                                SampleServices.answering(Decisions.class, (_, _) -> null),
-                                new ManualTime(Instant.EPOCH)))
-                .of("shop", fact, Instant.EPOCH)
+        var services =
+                SampleServices.of(
+                        SampleTenant.withNamespaces("ci", "cj"),
+                        view,
+                        cluster,
+                        SampleServices.answering(Decisions.class, (_, _) -> null),
+                        new ManualTime(Instant.EPOCH));
+        return new HookCheckCache(services)
+                .of(services.store(TypedKind.RECOVERY_PLAN).typed("shop", fact), Instant.EPOCH)
                 .namespaces();
     }
 }

@@ -1,14 +1,25 @@
 package io.siterecovery.failover.protection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.ManualTime;
+import io.siterecovery.failover.SampleServices;
+import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesFailure;
+import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -42,5 +53,49 @@ class OrphanedVolumesTest {
                         (ObjectNode) ResourceJson.mapper().readTree(spec),
                         JsonNodeFactory.instance.objectNode());
         assertThat(OrphanedVolumes.isOursAndUnused(volume)).isEqualTo(deletable);
+    }
+
+    /** An API server that is starting returns 404 for the whole kind. */
+    @ParameterizedTest
+    @CsvSource({"404 page not found, true", "drbdvolumes \"data\" not found, false"})
+    void a_deletion_is_retried_unless_the_volume_is_gone(String message, boolean retried) {
+        TenantView view = new TenantView(_ -> {});
+        var notFound = new KubernetesFailure(KubernetesFailure.Reason.NOT_FOUND, 404, message);
+        KubernetesApi cluster =
+                SampleServices.answering(
+                        KubernetesApi.class,
+                        (method, _) ->
+                                method.equals("list")
+                                        ? Future.succeededFuture(List.of())
+                                        : Future.failedFuture(notFound));
+        var services =
+                SampleServices.of(
+                        view, cluster, new Decisions.Core(), new ManualTime(Instant.EPOCH));
+        Ports ports = services.ports();
+        FactKey key = new FactKey("west", ResourceKind.DRBD_VOLUME.qualified(), "shop", "data");
+        view.apply(
+                key,
+                new CustomResourceFact(
+                        new ObjectMeta(
+                                "uid",
+                                "1",
+                                1,
+                                Instant.EPOCH,
+                                null,
+                                Map.of(ApiGroups.ORIGIN_UID, "gone")),
+                        List.of(),
+                        JsonNodeFactory.instance.objectNode().put("role", "Secondary"),
+                        JsonNodeFactory.instance.objectNode()));
+        var writes =
+                new VolumeWrites(
+                        ports, view, new ProtectionObserver(ports, view, services.views()));
+
+        Throwable failure =
+                catchThrowable(
+                        new OrphanedVolumes(ports, view, new RequestList(ports, view), writes)
+                                ::delete);
+
+        assertThat(view.get(key).isPresent()).isEqualTo(retried);
+        assertThat(failure).isEqualTo(retried ? notFound : null);
     }
 }

@@ -24,6 +24,7 @@ import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
@@ -187,7 +188,10 @@ class ReplicaNodesTest {
                             return Optional.empty();
                         });
         assertThat(refusal).isEmpty();
-        replica(request.name(), "{nodes: %s}".formatted(chosen), "{}");
+        replica(
+                request.name(),
+                "{role: 'Secondary', sizeBytes: 1, nodes: %s}".formatted(chosen),
+                "{}");
         return chosen;
     }
 
@@ -251,7 +255,7 @@ class ReplicaNodesTest {
                 services.ports().tenant().namespace(),
                 name,
                 request);
-        return Request.of(name, request);
+        return Request.of(services.store(TypedKind.PROTECTION_REQUEST).typed(name, request));
     }
 
     private VirtualMachineDefinition definition(String vm) {

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +35,13 @@ class RequestTest {
         ObjectMeta meta = new ObjectMeta(uid, "1", 1, Instant.EPOCH, null, marks);
         ObjectMapper json = new ObjectMapper();
         return Request.of(
-                "order",
-                new CustomResourceFact(
-                        meta,
-                        List.of(),
-                        json.readTree(SPEC.replace('\'', '"')),
-                        json.readTree(status.replace('\'', '"'))));
+                new TypedResource<>(
+                        TypedKind.PROTECTION_REQUEST,
+                        new ObjectRef("quorum", ResourceKind.PROTECTION_REQUEST, "dr-prod", "db"),
+                        new CustomResourceFact(
+                                meta,
+                                List.of(),
+                                json.readTree(SPEC.replace('\'', '"')),
+                                json.readTree(status.replace('\'', '"')))));
     }
 }

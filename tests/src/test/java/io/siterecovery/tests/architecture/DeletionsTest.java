@@ -33,7 +33,7 @@ class DeletionsTest {
 
     /** Clients of Kubernetes, Kafka, LINSTOR and the onboarding API, besides KubernetesApi. */
     private static final Set<String> CLIENTS =
-            Set.of("Deletions", "Quorum", "ApiServer", "Admin", "LinstorApi");
+            Set.of("Deletions", "ResourceHandle", "Quorum", "ApiServer", "Admin", "LinstorApi");
 
     @ArchTest
     static void the_control_plane_deletes_in_one_place(JavaClasses all) {

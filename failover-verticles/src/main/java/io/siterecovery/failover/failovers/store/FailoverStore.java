@@ -1,21 +1,18 @@
 package io.siterecovery.failover.failovers.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.Finalizers;
-import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.ResourceHandle;
+import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
-import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.JsonPatch;
-import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
@@ -24,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Stores each operation as a Failover in {@code dr-<d>}. A state is always stored before its
@@ -31,14 +29,10 @@ import java.util.Optional;
  */
 public final class FailoverStore {
 
-    private final KubernetesApi quorum;
-    private final String namespace;
-    private final TenantView view;
+    private final ResourceStore<FailoverSpec, FailoverStatus> failovers;
 
-    public FailoverStore(KubernetesApi quorum, String namespace, TenantView view) {
-        this.quorum = quorum;
-        this.namespace = namespace;
-        this.view = view;
+    public FailoverStore(ResourceStore<FailoverSpec, FailoverStatus> failovers) {
+        this.failovers = failovers;
     }
 
     /** Stores the next state if the Failover has not changed since it was read. */
@@ -53,14 +47,9 @@ public final class FailoverStore {
     }
 
     private Future<Void> replace(Stored stored, ObjectNode status) {
-        JsonPatch patch =
-                JsonPatch.create()
-                        .testVersion(stored.fact().meta().resourceVersion())
-                        .add("/status", status);
-        return quorum.patchStatus(ResourceKind.FAILOVER, namespace, stored.order().name(), patch)
-                .onSuccess(response -> updateView(stored.order().name(), response))
-                .<Void>mapEmpty()
-                .recover(e -> refreshOnConflict(stored.order().name(), e));
+        return write(
+                stored.order().name(),
+                object -> object.writeStatus(stored.fact().meta().resourceVersion(), status));
     }
 
     /** Whether the Failover has our finalizer. */
@@ -70,70 +59,33 @@ public final class FailoverStore {
 
     /** Adds our finalizer. The Failover is then deleted only after {@link #removeFinalizer}. */
     public Future<Void> addFinalizer(String name, CustomResourceFact failover) {
-        return withViewUpdate(
-                name,
-                quorum.mergePatch(
-                        ResourceKind.FAILOVER, namespace, name, Finalizers.addPatch(failover)));
+        return write(name, object -> object.addFinalizer(failover));
     }
 
     public Future<Void> removeFinalizer(String name, CustomResourceFact failover) {
-        JsonPatch patch =
-                Finalizers.patch(
-                        failover.meta().resourceVersion(),
-                        Finalizers.without(failover.finalizers()));
-        return withViewUpdate(name, quorum.patch(ResourceKind.FAILOVER, namespace, name, patch));
-    }
-
-    private Future<Void> withViewUpdate(String name, Future<GenericKubernetesResource> write) {
-        return write.onSuccess(response -> updateView(name, response))
-                .<Void>mapEmpty()
-                .recover(e -> refreshOnConflict(name, e));
+        return write(name, object -> object.removeFinalizer(failover));
     }
 
     /** If a write failed because the Failover has changed, reads it again for the view. */
-    private Future<Void> refreshOnConflict(String name, Throwable failed) {
-        boolean lost =
-                failed instanceof KubernetesFailure f
-                        && (f.reason() == Reason.CONFLICT || f.reason() == Reason.NOT_FOUND);
-        if (!lost) {
-            return Future.failedFuture(failed);
-        }
-        return quorum.get(ResourceKind.FAILOVER, namespace, name)
-                .compose(
-                        found -> {
-                            found.ifPresentOrElse(
-                                    o -> updateView(name, o), () -> removeFromView(name));
-                            return Future.failedFuture(failed);
-                        });
-    }
-
-    private void updateView(String name, GenericKubernetesResource response) {
-        ResponseFacts.store(view, key(name), response);
-    }
-
-    private void removeFromView(String name) {
-        view.deleted(key(name));
-    }
-
-    private FactKey key(String name) {
-        return new FactKey(FactKey.QUORUM, ResourceKind.FAILOVER.qualified(), namespace, name);
+    private Future<Void> write(String name, Function<ResourceHandle, Future<?>> call) {
+        ResourceHandle object = failovers.named(name);
+        return call.apply(object)
+                .<Void>mapEmpty()
+                .recover(
+                        e ->
+                                e instanceof KubernetesFailure f && f.reason() == Reason.CONFLICT
+                                        ? object.read().compose(_ -> Future.failedFuture(e))
+                                        : Future.failedFuture(e));
     }
 
     /** Reads a Failover from the API server. */
     public Future<Optional<CustomResourceFact>> read(String name) {
-        return quorum.get(ResourceKind.FAILOVER, namespace, name)
-                .map(
-                        found -> {
-                            found.ifPresentOrElse(
-                                    o -> updateView(name, o), () -> removeFromView(name));
-                            return found.map(ResponseFacts::customResource);
-                        });
+        return failovers.named(name).read();
     }
 
     /** The Failover from the view, which may lag. */
     public Optional<CustomResourceFact> cached(String name) {
-        return view.get(
-                CustomResourceFact.class, FactKey.QUORUM, ResourceKind.FAILOVER, namespace, name);
+        return failovers.cached(name).map(TypedResource::fact);
     }
 
     /** The plan of a state, if it has one. */

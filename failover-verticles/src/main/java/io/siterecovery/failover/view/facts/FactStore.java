@@ -1,15 +1,18 @@
 package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.cluster.ClusterFact;
+import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +41,23 @@ final class FactStore {
     final PastTests tests = new PastTests();
     final Map<String, Map<String, List<String>>> taints = new HashMap<>();
 
+    private final Map<FactKey, TypedResource<?, ?>> typed = new HashMap<>();
+
     @Nullable ClusterFact get(FactKey key) {
         Map<String, ClusterFact> collection = collections.get(CollectionKey.of(key));
         return collection == null ? null : collection.get(key.name());
+    }
+
+    @SuppressWarnings("unchecked") // The key names the kind, and a kind has one type.
+    <S extends Record, T extends Record> Optional<TypedResource<S, T>> get(
+            TypedKind<S, T> type, ObjectRef ref) {
+        FactKey key = Facts.key(ref);
+        if (!(get(key) instanceof CustomResourceFact fact)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                (TypedResource<S, T>)
+                        typed.computeIfAbsent(key, _ -> new TypedResource<>(type, ref, fact)));
     }
 
     Collection<ClusterFact> nodes(String cluster) {
@@ -56,6 +73,7 @@ final class FactStore {
                 collections.computeIfAbsent(CollectionKey.of(key), _ -> new TreeMap<>());
         ClusterFact before =
                 fact == null ? collection.remove(key.name()) : collection.put(key.name(), fact);
+        typed.remove(key);
         derive(key, before, fact);
         if (fact == null && before != null) {
             addTombstone(key, Facts.version(before));

@@ -3,6 +3,7 @@ package io.siterecovery.failover.view.facts;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.NodeFact;
@@ -14,6 +15,7 @@ import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the properties that all facts about objects have in common. */
@@ -34,6 +36,10 @@ public final class Facts {
             case CustomResourceFact f -> f.meta();
             case ReachabilityFact _ -> null;
         };
+    }
+
+    public static FactKey key(ObjectRef ref) {
+        return new FactKey(ref.cluster(), ref.kind().qualified(), ref.namespace(), ref.name());
     }
 
     /** The resourceVersion as a number; -1 if it is none. */

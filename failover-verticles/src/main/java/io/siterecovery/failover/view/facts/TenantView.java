@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.group.model.FailoverDurations;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
@@ -290,6 +291,19 @@ public final class TenantView {
             Class<T> type, String cluster, ResourceKind kind, String namespace, String name) {
         ClusterFact fact = list(cluster, kind, namespace).get(name);
         return type.isInstance(fact) ? Optional.of(type.cast(fact)) : Optional.empty();
+    }
+
+    public <S extends Record, T extends Record> Optional<TypedResource<S, T>> resource(
+            TypedKind<S, T> type, String cluster, String namespace, String name) {
+        return known.get(type, new RequestPolicy.ObjectRef(cluster, type.kind(), namespace, name));
+    }
+
+    /** A snapshot of the custom resources of a type in a namespace, sorted by name. */
+    public <S extends Record, T extends Record> List<TypedResource<S, T>> resources(
+            TypedKind<S, T> type, String cluster, String namespace) {
+        return list(cluster, type.kind(), namespace).keySet().stream()
+                .flatMap(name -> resource(type, cluster, namespace, name).stream())
+                .toList();
     }
 
     /** The resourceVersion of an object in the last fact; empty if there is none. */
