@@ -8,11 +8,12 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.definition.StandbyEdits;
 import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
+import io.siterecovery.failover.core.definition.SyncRetry;
+import io.siterecovery.failover.core.definition.WriteStreak;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,17 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SyncCache {
 
-    static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
-    static final Duration MAX_BACKOFF = Duration.ofSeconds(60);
-
-    /**
-     * After this many consecutive writes, another tool's version is left in place for {@link
-     * #REVERT_BACKOFF}.
-     */
-    static final int MAX_CONSECUTIVE_WRITES = 5;
-
-    static final Duration REVERT_BACKOFF = Duration.ofMinutes(10);
-
     /** The epoch of a group that has never failed over. */
     private static final long FIRST_EPOCH = 1;
 
@@ -53,8 +43,8 @@ final class SyncCache {
      * @param finding empty if the objects are in sync
      * @param retry when to compare again even if neither has changed
      */
-    private record Comparison(
-            Stamp here, Stamp there, Optional<SyncProblem> finding, Optional<Retry> retry) {
+    private record CachedResult(
+            Stamp here, Stamp there, Optional<SyncProblem> finding, Optional<SyncRetry> retry) {
 
         boolean isStillOf(DefinitionPair pair) {
             return here.equals(pair.here()) && there.equals(pair.there());
@@ -62,18 +52,12 @@ final class SyncCache {
     }
 
     /**
-     * @param pause time since the previous attempt
-     */
-    private record Retry(Instant at, Duration pause) {}
-
-    /**
      * The last write of a copy.
      *
      * @param digest of the object as the cluster stored it
      * @param before digest of the object before the write
-     * @param inARow number of writes of the same source, each within a minute of the previous one
      */
-    private record Written(Stamp here, String digest, Stamp before, int inARow, Instant at) {}
+    private record Written(Stamp here, String digest, Stamp before, WriteStreak streak) {}
 
     final Direction direction;
     final boolean repairsDrift;
@@ -101,7 +85,7 @@ final class SyncCache {
      */
     private Set<String> notHalted = Set.of();
 
-    private final Map<ObjectRef, Comparison> comparisons = new HashMap<>();
+    private final Map<ObjectRef, CachedResult> comparisons = new HashMap<>();
     private final Map<ObjectRef, Written> written = new HashMap<>();
 
     /** The last change of each VM during a pass; null between passes. */
@@ -123,11 +107,11 @@ final class SyncCache {
             if (deferred.remove(pair.id())) {
                 comparisons.remove(pair.id());
             }
-            Comparison last = comparisons.get(pair.id());
+            CachedResult last = comparisons.get(pair.id());
             boolean known =
                     last != null
                             && last.isStillOf(pair)
-                            && last.retry().filter(r -> !r.at().isAfter(now)).isEmpty();
+                            && last.retry().filter(retry -> retry.isDue(now)).isEmpty();
             if (!known && !pair.hasEqualDigests()) {
                 open.add(pair);
             } else if (pair.hasEqualDigests() && isAsCreated(pair)) {
@@ -145,10 +129,10 @@ final class SyncCache {
      */
     private boolean isAsCreated(DefinitionPair pair) {
         Written last = written.get(pair.id());
-        Comparison result = comparisons.get(pair.id());
+        CachedResult result = comparisons.get(pair.id());
         return last != null
                 && last.before().isAbsent()
-                && last.inARow() == 1
+                && last.streak().count() == 1
                 && (result == null || result.finding().isEmpty());
     }
 
@@ -177,7 +161,7 @@ final class SyncCache {
 
     /** Whether both objects are known to be in sync in their current versions. */
     boolean isInSync(DefinitionPair pair) {
-        Comparison last = comparisons.get(pair.id());
+        CachedResult last = comparisons.get(pair.id());
         return pair.hasEqualDigests()
                 || (last != null && last.isStillOf(pair) && last.finding().isEmpty());
     }
@@ -193,15 +177,16 @@ final class SyncCache {
     }
 
     /** Records a finding whose cause is external to both objects, and schedules a retry. */
-    void postpone(DefinitionPair pair, SyncProblem finding, Instant now) {
-        Duration pause = nextBackoff(pair);
+    void postpone(DefinitionPair pair, SyncProblem finding, SyncRetry.Cause cause, Instant now) {
+        Optional<SyncRetry> previous =
+                Optional.ofNullable(comparisons.get(pair.id()))
+                        .filter(last -> last.isStillOf(pair))
+                        .flatMap(CachedResult::retry);
+        SyncRetry retry = SyncRetry.after(cause, previous, now);
         comparisons.put(
                 pair.id(),
-                new Comparison(
-                        pair.here(),
-                        pair.there(),
-                        Optional.of(finding),
-                        Optional.of(new Retry(now.plus(pause), pause))));
+                new CachedResult(
+                        pair.here(), pair.there(), Optional.of(finding), Optional.of(retry)));
     }
 
     /**
@@ -210,15 +195,11 @@ final class SyncCache {
      */
     void recordRejection(DefinitionPair pair, KubernetesFailure why, Instant now) {
         boolean prevents = pair.there().isAbsent() && !pair.optional();
-        Duration pause = why.reason() == Reason.OTHER ? nextBackoff(pair) : MAX_BACKOFF;
-        comparisons.put(
-                pair.id(),
-                new Comparison(
-                        pair.here(),
-                        pair.there(),
-                        Optional.of(
-                                new SyncProblem.Refused(pair.id(), describe(pair, why), prevents)),
-                        Optional.of(new Retry(now.plus(pause), pause))));
+        postpone(
+                pair,
+                new SyncProblem.Refused(pair.id(), describe(pair, why), prevents),
+                why.reason() == Reason.OTHER ? SyncRetry.Cause.TRANSIENT : SyncRetry.Cause.REJECTED,
+                now);
     }
 
     /**
@@ -242,66 +223,38 @@ final class SyncCache {
                 : why.message();
     }
 
-    /**
-     * The next retry delay, with exponential backoff: an overloaded server or an unavailable
-     * webhook may recover soon.
-     */
-    private Duration nextBackoff(DefinitionPair pair) {
-        Duration next =
-                Optional.ofNullable(comparisons.get(pair.id()))
-                        .filter(last -> last.isStillOf(pair))
-                        .flatMap(Comparison::retry)
-                        .map(last -> last.pause().multipliedBy(2))
-                        .orElse(MIN_BACKOFF);
-        return next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF;
-    }
-
-    /** When to compare next. A failed attempt is never retried immediately. */
+    /** When to compare next. */
     Optional<Instant> requeueAt(Instant now) {
-        Instant soonest = now.plus(MIN_BACKOFF);
         return comparisons.values().stream()
                 .flatMap(last -> last.retry().stream())
-                .map(retry -> retry.at().isBefore(soonest) ? soonest : retry.at())
+                .map(retry -> retry.requeueAt(now))
                 .min(Comparator.naturalOrder());
     }
 
     void recordWrite(DefinitionPair pair, String digest, Instant now) {
         comparisons.remove(pair.id());
-        int before =
-                Optional.ofNullable(written.get(pair.id()))
-                        .filter(last -> last.here().equals(pair.here()))
-                        .filter(last -> now.isBefore(last.at().plus(MAX_BACKOFF)))
-                        .map(Written::inARow)
-                        .orElse(0);
-        written.put(pair.id(), new Written(pair.here(), digest, pair.there(), before + 1, now));
+        WriteStreak streak = streak(pair).withWrite(now);
+        written.put(pair.id(), new Written(pair.here(), digest, pair.there(), streak));
     }
 
-    /**
-     * Whether another tool keeps reverting the object, as KubeVirt does when it expands instance
-     * types. The control plane would otherwise fight with that tool forever.
-     */
+    /** Whether another tool keeps reverting the object. */
     boolean isReverted(DefinitionPair pair, Instant now) {
-        return Optional.ofNullable(written.get(pair.id()))
-                .filter(last -> last.here().equals(pair.here()))
-                .filter(last -> last.inARow() >= MAX_CONSECUTIVE_WRITES)
-                .filter(last -> now.isBefore(last.at().plus(REVERT_BACKOFF)))
-                .isPresent();
+        return streak(pair).pausesWrites(now);
     }
 
-    /** Records that another tool reverted the object. It is rewritten after a pause. */
-    void backOff(DefinitionPair pair, SyncProblem finding, Instant now) {
-        comparisons.put(
-                pair.id(),
-                new Comparison(
-                        pair.here(),
-                        pair.there(),
-                        Optional.of(finding),
-                        Optional.of(new Retry(now.plus(REVERT_BACKOFF), REVERT_BACKOFF))));
+    private WriteStreak streak(DefinitionPair pair) {
+        return lastWrite(pair).map(Written::streak).orElse(WriteStreak.NONE);
+    }
+
+    /** Our last write, if the source has not changed since. */
+    private Optional<Written> lastWrite(DefinitionPair pair) {
+        return Optional.ofNullable(written.get(pair.id()))
+                .filter(last -> last.here().equals(pair.here()));
     }
 
     /** Records the object returned by our write. The watch will report the same digest. */
     void recordResult(DefinitionPair pair, Stamp there, Optional<SyncProblem> finding) {
-        comparisons.put(pair.id(), new Comparison(pair.here(), there, finding, Optional.empty()));
+        comparisons.put(pair.id(), new CachedResult(pair.here(), there, finding, Optional.empty()));
         if (finding.isEmpty()) {
             markInSync(pair, there);
         }
@@ -353,7 +306,7 @@ final class SyncCache {
     /** Whether the standby VM matches what we wrote, and has no finding. */
     private boolean isAsWritten(Change.Rewritten vm) {
         FactKey key = vm.vm();
-        Comparison last =
+        CachedResult last =
                 comparisons.get(
                         new ObjectRef(ResourceKind.VIRTUAL_MACHINE, key.namespace(), key.name()));
         return last != null
@@ -364,15 +317,12 @@ final class SyncCache {
 
     /** The digest that the standby site stored for our last write, if the source is unchanged. */
     Optional<String> accepted(DefinitionPair pair) {
-        return Optional.ofNullable(written.get(pair.id()))
-                .filter(last -> last.here().equals(pair.here()))
-                .map(Written::digest);
+        return lastWrite(pair).map(Written::digest);
     }
 
     /** Digest of the object before our last write, if another tool has restored that object. */
     Optional<String> revertedDigest(DefinitionPair pair) {
-        return Optional.ofNullable(written.get(pair.id()))
-                .filter(last -> last.here().equals(pair.here()))
+        return lastWrite(pair)
                 .map(Written::before)
                 .filter(before -> !before.isAbsent() && before.equals(pair.there()))
                 .map(Stamp::text);
@@ -388,7 +338,7 @@ final class SyncCache {
         List<SyncProblem> found = new ArrayList<>();
         boolean all = true;
         for (DefinitionPair pair : pairs) {
-            Comparison last = comparisons.get(pair.id());
+            CachedResult last = comparisons.get(pair.id());
             if (last != null && last.isStillOf(pair)) {
                 last.finding().ifPresent(found::add);
             } else if (!pair.hasEqualDigests()) {

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.definition.DefinitionPolicy;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
 import io.siterecovery.failover.core.definition.SyncProblem;
+import io.siterecovery.failover.core.definition.SyncRetry;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -206,9 +207,10 @@ final class SyncPass {
                                     () -> writes.create(memory.direction.to(), pair.id(), copy))
                             .compose(made -> compareResponse(pair, policy, source, made));
             case Step.Update repair when memory.isReverted(pair, runtime.now()) -> {
-                memory.backOff(
+                memory.postpone(
                         pair,
                         policy.changedBack(pair.id(), source.get(), found.get(), repair),
+                        SyncRetry.Cause.REVERTED,
                         runtime.now());
                 yield Future.succeededFuture();
             }
@@ -319,6 +321,7 @@ final class SyncPass {
                             memory.postpone(
                                     pair,
                                     new SyncProblem.InUse(id, memory.direction),
+                                    SyncRetry.Cause.TRANSIENT,
                                     runtime.now());
                             return Future.succeededFuture();
                         });

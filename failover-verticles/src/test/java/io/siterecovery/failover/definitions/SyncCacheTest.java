@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
+import io.siterecovery.failover.core.definition.SyncRetry;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.ResourceKind;
@@ -164,7 +165,7 @@ class SyncCacheTest {
     void a_tool_that_changes_a_copy_back_each_time_has_its_way_for_a_while() {
         DefinitionPair vm = pair("here-2", "there-1");
         Instant now = NOW;
-        for (int i = 0; i < SyncCache.MAX_CONSECUTIVE_WRITES; i++) {
+        for (int i = 0; i < 5; i++) {
             assertThat(memory.isReverted(vm, now)).isFalse();
             now = now.plusSeconds(59);
             memory.recordWrite(vm, "there-2", now);
@@ -174,9 +175,9 @@ class SyncCacheTest {
                 .as("something new to say")
                 .isFalse();
         SyncProblem adapted = new SyncProblem.Adapted(vm.id(), List.of("/spec/x"));
-        memory.backOff(vm, adapted, now);
+        memory.postpone(vm, adapted, SyncRetry.Cause.REVERTED, now);
         assertThat(memory.findings(List.of(List.of(vm))).findings()).containsExactly(adapted);
-        Instant later = now.plus(SyncCache.REVERT_BACKOFF);
+        Instant later = now.plus(Duration.ofMinutes(10));
         assertThat(memory.requeueAt(now)).contains(later);
         assertThat(memory.isReverted(vm, later)).isFalse();
         memory.recordWrite(vm, "there-2", later);
