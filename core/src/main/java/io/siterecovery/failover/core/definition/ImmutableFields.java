@@ -41,20 +41,5 @@ final class ImmutableFields {
         return !named && changes.has("volumeName") && changes.size() == 1;
     }
 
-    /**
-     * Whether a PVC's volume was deleted. Such a PVC never binds again, even if the volume returns.
-     */
-    static boolean isLost(ResourceKind kind, JsonNode found) {
-        return kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
-                && found.at("/status/phase").asText().equals("Lost");
-    }
-
-    /** Whether a PV is still reserved for a deleted PVC, so that no other PVC can bind to it. */
-    static boolean isReleased(ResourceKind kind, JsonNode found) {
-        return kind.equals(ResourceKind.PERSISTENT_VOLUME)
-                && found.at("/status/phase").asText().equals("Released")
-                && found.at("/spec/claimRef").hasNonNull("uid");
-    }
-
     private ImmutableFields() {}
 }

@@ -83,9 +83,9 @@ class DiskDefinitionsTest extends DefinitionScene {
                             assertThat(mend.late()).isTrue();
                             assertThat(mend.patch())
                                     .hasToString(
-                                            "{\"spec\":{\"claimRef\":{\"uid\":null,"
-                                                    + "\"resourceVersion\":null}},\"metadata\":"
-                                                    + "{\"resourceVersion\":\"9\"}}");
+                                            "{\"metadata\":{\"resourceVersion\":\"9\"},"
+                                                    + "\"spec\":{\"claimRef\":{\"uid\":null,"
+                                                    + "\"resourceVersion\":null}}}");
                         });
         found.withObject("/metadata/annotations").removeAll();
         assertThat(told(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, found).prevents())
