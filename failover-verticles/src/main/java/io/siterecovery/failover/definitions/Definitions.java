@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.group.reachability.KeptAddresses;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
@@ -60,6 +61,9 @@ public final class Definitions implements Capability {
     private final Map<GroupId, SyncCache> failoverCaches = new HashMap<>();
     private final Map<GroupId, SyncResult> findings = new HashMap<>();
 
+    /** For groups whose standby VMs lack a disk, the replicated volumes at their last pass. */
+    private final Map<GroupId, List<GroupVolume>> awaitingDisks = new HashMap<>();
+
     /**
      * @param onFindingsChanged called when the findings of a group have changed
      * @param guarded whether the start guard covers a group, which must precede its sync
@@ -90,6 +94,17 @@ public final class Definitions implements Capability {
             }
         }
         batch.redefined().forEach(queue::enqueue);
+        batch.groups().stream().filter(this::hasNewVolumes).forEach(queue::enqueue);
+    }
+
+    /** The end of a disk's first sync changes no object, so only DRBD's reports show it. */
+    private boolean hasNewVolumes(GroupId group) {
+        List<GroupVolume> before = awaitingDisks.get(group);
+        return before != null
+                && !before.equals(
+                        views.observe(group, runtime.instanceId(), runtime.now())
+                                .replication()
+                                .volumes());
     }
 
     @Override
@@ -119,6 +134,7 @@ public final class Definitions implements Capability {
     }
 
     private Optional<Instant> reconcile(GroupId group) {
+        awaitingDisks.remove(group);
         if (views.isInOperation(group)) {
             limits.forget(group.namespace());
             return createAbsentPolicies(group);
@@ -134,6 +150,9 @@ public final class Definitions implements Capability {
                 companions.forget(group);
             }
             return Optional.empty();
+        }
+        if (!observed.replication().omitted().isEmpty()) {
+            awaitingDisks.put(group, observed.replication().volumes());
         }
         Optional<SyncProblem> noNamespace = namespaces.ensure(observed, direction.get());
         if (noNamespace.isEmpty()
@@ -167,6 +186,7 @@ public final class Definitions implements Capability {
                         .map(Member::name)
                         .collect(Collectors.toSet()));
         memory.missingNetworks = shared.missing();
+        memory.quota = quota;
         memory.beginPass();
         try {
             for (List<DefinitionPair> phase : phases) {

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.status.EditFit;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Provides the ResourceQuotas and LimitRanges at the standby site for a group's readiness. These
@@ -78,8 +80,9 @@ final class NamespaceLimits {
             GroupObservation observed, ClusterId site, RemainingQuota quota) {
         Usage usage = Usage.UNREAD.withQuotas(Map.of(observed.group().namespace(), quota));
         return !quota.bounds().isEmpty()
-                && new GroupFit(observed)
-                        .check(site, usage).obstacles().stream()
-                                .anyMatch(one -> one.cause() == Obstacle.Cause.QUOTA);
+                && Stream.concat(
+                                new GroupFit(observed).check(site, usage).obstacles().stream(),
+                                new EditFit(observed, site, quota).expected().stream())
+                        .anyMatch(one -> one.cause() == Obstacle.Cause.QUOTA);
     }
 }

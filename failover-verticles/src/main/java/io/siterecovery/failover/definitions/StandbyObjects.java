@@ -1,19 +1,60 @@
 package io.siterecovery.failover.definitions;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.events.cluster.VirtualMachineDefinition;
+import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
+import io.siterecovery.failover.core.definition.StandbyCheck;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.status.EditFit;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.view.AddedDisks;
+import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.DefinitionCopy;
+import java.util.Optional;
 
-/** Determines which objects a VM at the standby site can use. */
-record StandbyObjects(TenantView view, GroupObservation observed, SyncCache memory) {
+/** Determines from the facts whether the standby site could start a VM after its edit. */
+record StandbyObjects(
+        TenantView view, GroupViews views, GroupObservation observed, SyncCache memory, String vm)
+        implements StandbyCheck {
 
-    boolean isAvailable(String vm, ObjectRef id) {
+    @Override
+    public boolean describes(JsonNode source) {
+        String digest = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, source);
+        return definition().filter(fact -> !fact.digest().equals(digest)).isEmpty();
+    }
+
+    @Override
+    public boolean replacesDisk() {
+        return member().disks().stream()
+                .anyMatch(disk -> addedDisks().isReplacement(activeSite(), member(), disk));
+    }
+
+    @Override
+    public Optional<Obstacle> newObstacle(boolean sizeOnly) {
+        ClusterId standby = memory.direction.to();
+        ObjectName name = new ObjectName(observed.group().namespace(), vm);
+        EditFit fit = new EditFit(observed, standby, memory.quota);
+        return definition()
+                .flatMap(
+                        edited ->
+                                fit.obstacle(
+                                        member(), views.demand(standby, name, edited), sizeOnly));
+    }
+
+    @Override
+    public boolean isAvailable(ObjectRef id) {
         if (id.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
-            return isDiskAvailable(vm, id);
+            return exists(id)
+                    && member().disks().stream()
+                            .filter(disk -> disk.claim().equals(id.name()))
+                            .noneMatch(disk -> addedDisks().staysAt(activeSite(), member(), disk));
         }
         if (!id.namespace().isEmpty() && !id.namespace().equals(observed.group().namespace())) {
             return memory.missingNetworks.stream()
@@ -23,24 +64,26 @@ record StandbyObjects(TenantView view, GroupObservation observed, SyncCache memo
         return !ResourceKind.CONFIGURATION.contains(id.kind()) || exists(id);
     }
 
-    private boolean isDiskAvailable(String vm, ObjectRef pvc) {
-        Site source = observed.site(memory.direction.from()).orElseThrow();
-        Member member = source.member(vm).orElseThrow();
-        AddedDisks added = new AddedDisks(view, observed.sites());
-        // The previous definition is worse than none if it starts the VM on outdated data.
-        return member.disks().stream()
-                .filter(disk -> disk.claim().equals(pvc.name()))
-                .findAny()
-                .map(
-                        disk ->
-                                added.isReplacement(source, member, disk)
-                                        || (exists(pvc) && !added.staysAt(source, member, disk)))
-                .orElseGet(() -> exists(pvc));
-    }
-
     private boolean exists(ObjectRef id) {
-        return memory.wasWritten(id)
+        // Only the fact about a network shows the device that it needs.
+        return (memory.wasWritten(id) && !id.kind().equals(ResourceKind.NETWORK_ATTACHMENT))
                 || view.list(memory.direction.to().name(), id.kind(), id.namespace())
                         .containsKey(id.name());
+    }
+
+    private AddedDisks addedDisks() {
+        return new AddedDisks(view, observed.sites());
+    }
+
+    private Site activeSite() {
+        return observed.site(memory.direction.from()).orElseThrow();
+    }
+
+    private Member member() {
+        return activeSite().member(vm).orElseThrow();
+    }
+
+    private Optional<VirtualMachineDefinition> definition() {
+        return member().vm().map(VirtualMachineFact::definition);
     }
 }

@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.definition.SyncRetry;
 import io.siterecovery.failover.core.definition.WriteStreak;
+import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
@@ -74,7 +75,10 @@ final class SyncCache {
     /** The findings of {@link SharedNetworks} for the current pass. */
     List<SyncProblem> missingNetworks = List.of();
 
-    /** VMs whose update waits for other objects. Each pass compares them again. */
+    /** The quota at the standby site for the current pass. */
+    RemainingQuota quota = RemainingQuota.UNLIMITED;
+
+    /** VMs whose update waits for other objects or for a node. Each pass compares them again. */
     private final Set<ObjectRef> deferred = new HashSet<>();
 
     /** The standby object when it was last in sync with its source. */

@@ -165,9 +165,7 @@ final class SyncPass {
                         source,
                         found,
                         accepted(pair, found),
-                        id ->
-                                new StandbyObjects(view, observed, memory)
-                                        .isAvailable(pair.vm(), id)),
+                        new StandbyObjects(view, services.views(), observed, memory, pair.vm())),
                 pair,
                 policy,
                 source,

@@ -1,10 +1,13 @@
 package io.siterecovery.failover.view;
 
+import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +17,14 @@ import java.util.stream.Stream;
 public record AddedDisks(TenantView view, List<Site> sites) {
 
     /**
-     * Whether the disk cannot reach the other site, so that the VM there goes without it. The VM is
-     * then recovered from its other disks.
+     * Whether the disk cannot reach the other site, or has not yet, so that the VM there goes
+     * without it. The VM is then recovered from its other disks.
      */
     public boolean staysAt(Site site, Member member, Disk disk) {
         DiskChanges changes = changes(site, member);
         return disk.hasVolume()
-                ? changes.isExtra(disk.claim()) && !isReplicated(disk)
+                ? changes.isExtra(disk.claim())
+                        && (!isReplicated(disk) || awaitsFirstSync(disk, other(site)))
                 : changes.added().contains(disk.claim());
     }
 
@@ -57,6 +61,25 @@ public record AddedDisks(TenantView view, List<Site> sites) {
                                 view,
                                 sites.stream().map(site -> site.cluster().name()).toList(),
                                 disk));
+    }
+
+    /** The last reports of a lost site prove nothing, and the surviving VM needs all its disks. */
+    private boolean awaitsFirstSync(Disk disk, Site other) {
+        return other.known()
+                && disk.pv()
+                        .map(PersistentVolumeFact::volumeHandle)
+                        .filter(handle -> isUpToDate(VolumeHandle.of(handle), other))
+                        .isEmpty();
+    }
+
+    private boolean isUpToDate(VolumeHandle handle, Site site) {
+        return view.drbd(handle.resource()).stream()
+                .filter(replica -> replica.cluster().equals(site.cluster().name()))
+                .flatMap(replica -> replica.state().volumes().stream())
+                .anyMatch(
+                        volume ->
+                                volume.volume() == handle.number()
+                                        && volume.disk().is(DiskState.UP_TO_DATE));
     }
 
     private DiskChanges changes(Site site, Member member) {

@@ -9,10 +9,16 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
@@ -196,30 +202,42 @@ class DefinitionPairsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "disk new, Pending, 2, true,  false, false, false",
-        "disk new, Pending, 1, false, false, false, false",
-        "disk new, Bound,   2, false, true,  true,  true",
-        "disk new, Bound,   1, false, false, true,  false",
-        "new,      Pending, 2, false, false, false, false",
-        "new,      Bound,   1, false, true,  false, true"
+        "disk new, Pending, 2,             , true,  false, false, false",
+        "disk new, Pending, 1,             , false, false, false, false",
+        "disk new, Bound,   2, UP_TO_DATE,   false, true,  true,  true",
+        "disk new, Bound,   2, INCONSISTENT, false, false, true,  false",
+        "disk new, Bound,   2,             , false, false, true,  false",
+        "disk new, Bound,   1,             , false, false, true,  false",
+        "new,      Pending, 2,             , false, false, false, false",
+        "new,      Bound,   2, INCONSISTENT, false, true,  false, true",
+        "new,      Bound,   1,             , false, true,  false, true"
     })
     void a_new_disk_is_needed_for_a_recovery_only_if_it_is_replicated_or_replaces_another(
             String disks,
             String phase,
             String replicas,
+            @Nullable DiskState atStandby,
             boolean local,
             boolean needed,
             boolean omitted,
-            boolean available) {
+            boolean synced) {
         view.apply(
                 new FactKey("east", ResourceKind.STORAGE_CLASS.qualified(), "", "linstor"),
                 new StorageClassFact(
                         meta(), "linstor.csi.linbit.com", Map.of("placementCount", replicas)));
         vm("west", "disk");
+        view.apply(
+                FactKey.reachability("west"),
+                new ReachabilityFact(true, true, Instant.EPOCH, "west", ""));
+        if (atStandby != null) {
+            replica("east", DiskState.UP_TO_DATE);
+            replica("west", atStandby);
+        }
         vm("east", disks.split(" ", -1));
         if (phase.equals("Bound")) {
             claim("east", "new", "pv-3", phase, null);
             claim("west", "new", "pv-3", phase, null);
+            volume("east", "pv-3", phase, "new");
         } else {
             claim("east", "new", null, phase, null);
         }
@@ -231,15 +249,10 @@ class DefinitionPairsTest {
         assertThat(observed.replication().volumes().stream().anyMatch(v -> v.pvc().equals("new")))
                 .isEqualTo(needed);
         assertThat(observed.replication().omitted()).hasSize(omitted ? 1 : 0);
-        assertThat(
-                        new StandbyObjects(view, observed, new SyncCache(WAY, true, 1))
-                                .isAvailable(
-                                        "vm",
-                                        new ObjectRef(
-                                                ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                "shop",
-                                                "new")))
-                .isEqualTo(available);
+        var standby =
+                new StandbyObjects(view, views(), observed, new SyncCache(WAY, true, 1), "vm");
+        var pvc = new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, "shop", "new");
+        assertThat(standby.replacesDisk() || standby.isAvailable(pvc)).isEqualTo(synced);
     }
 
     private void vm(String cluster, String... claims) {
@@ -278,12 +291,38 @@ class DefinitionPairsTest {
     }
 
     private GroupObservation observed() {
+        return views().observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
+    }
+
+    private GroupViews views() {
         return new GroupViews(
-                        view,
-                        SampleTenant.between("east", "west"),
-                        _ -> Optional.empty(),
-                        _ -> SyncResult.NONE)
-                .observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
+                view,
+                SampleTenant.between("east", "west"),
+                _ -> Optional.empty(),
+                _ -> SyncResult.NONE);
+    }
+
+    private void replica(String cluster, DiskState disk) {
+        var volume = new DrbdResourceState.Volume(0, Word.of(disk), true, false, null, null);
+        var state =
+                new DrbdResourceState(
+                        cluster,
+                        "pv-3",
+                        "i",
+                        1,
+                        Instant.EPOCH,
+                        Word.of(Role.SECONDARY),
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        List.of(volume),
+                        List.of());
+        view.applyDrbd(
+                cluster,
+                cluster,
+                "pv-3",
+                new RoutedDrbdState(cluster, cluster, 1, Instant.EPOCH, state));
     }
 
     private void claim(

@@ -12,7 +12,6 @@ import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Decides which resources to create or update at the standby site. They must all be synced in
@@ -43,8 +42,8 @@ public record DefinitionPolicy(
         record Nothing() implements Step {}
 
         /**
-         * The object has a newer fencing token than the ownership that was observed. That is no
-         * result: compare again once the newer ownership is known.
+         * An object is newer than what was observed: it has a newer fencing token, or an edit that
+         * the facts lack. That is no result: compare again once the observation has caught up.
          */
         record Superseded() implements Step {}
 
@@ -117,14 +116,14 @@ public record DefinitionPolicy(
     }
 
     /**
-     * @param isAvailable whether a VM at the other site can use an object
+     * @param standby is asked only about VMs
      */
     public Step step(
             DefinitionPair pair,
             Optional<JsonNode> source,
             Optional<JsonNode> found,
             Optional<String> accepted,
-            Predicate<ObjectRef> isAvailable) {
+            StandbyCheck standby) {
         OutdatedDisks outdated = new OutdatedDisks(direction, correctsDrift);
         return switch (pair.backing()) {
             case Backing.Outdated() ->
@@ -137,14 +136,14 @@ public record DefinitionPolicy(
                     source.isPresent()
                             ? byKind(
                                     new ObjectSync(this, pair, source.get(), found, accepted),
-                                    isAvailable)
+                                    standby)
                             : withoutSource(pair, found.isPresent());
         };
     }
 
-    private static Step byKind(ObjectSync sync, Predicate<ObjectRef> isAvailable) {
+    private static Step byKind(ObjectSync sync, StandbyCheck standby) {
         if (sync.kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
-            return new VmSync(sync, isAvailable).step();
+            return new VmSync(sync, standby).step();
         }
         if (sync.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
             return new PvcSync(sync).step();

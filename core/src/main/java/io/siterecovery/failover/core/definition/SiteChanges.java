@@ -9,6 +9,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.Difference;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Changes that a site makes to its copy of a VM, such as a node selector added by a webhook. They
@@ -62,16 +63,32 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
      * @param wanted definition of the original, made from the copy
      */
     static void takeBack(ObjectNode wanted, JsonNode copy, JsonNode original) {
-        String noted = DefinitionPolicy.annotation(copy, ApiGroups.SITE_CHANGES);
-        if (!noted.isEmpty()) {
-            try {
-                takeBack(
-                        wanted,
-                        JSON.readTree(noted),
-                        DefinitionCopy.asItIs(ResourceKind.VIRTUAL_MACHINE, original));
-            } catch (JsonProcessingException notOurs) {
-                // Another program has written the annotation, so the changes are not known.
-            }
+        takeBack(
+                wanted,
+                recordedOn(copy),
+                DefinitionCopy.asItIs(ResourceKind.VIRTUAL_MACHINE, original));
+    }
+
+    /** Whether the VM's site has changed the rules that choose its node. */
+    static boolean affectScheduling(JsonNode vm) {
+        JsonNode guest = recordedOn(vm).at("/spec/template/spec");
+        return Stream.of(
+                        "/nodeSelector",
+                        "/affinity",
+                        "/tolerations",
+                        "/topologySpreadConstraints",
+                        "/domain/cpu/model",
+                        "/domain/cpu/features",
+                        "/domain/machine")
+                .anyMatch(field -> !guest.at(field).isMissingNode());
+    }
+
+    private static JsonNode recordedOn(JsonNode vm) {
+        try {
+            return JSON.readTree(DefinitionPolicy.annotation(vm, ApiGroups.SITE_CHANGES));
+        } catch (JsonProcessingException notOurs) {
+            // Another program has written the annotation, so the changes are not known.
+            return NOTHING;
         }
     }
 

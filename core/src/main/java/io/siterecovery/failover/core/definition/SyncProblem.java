@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.definition;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
+import io.siterecovery.failover.core.fit.Obstacle;
 import java.util.List;
 
 /** A difference between an object and its copy at the other site, which is reported to users. */
@@ -73,6 +74,16 @@ public sealed interface SyncProblem {
 
     /** The object is outdated, and stays so because other workloads at its site run with it. */
     record InUse(ObjectRef id, Direction way) implements SyncProblem {
+        @Override
+        public boolean prevents() {
+            return true;
+        }
+    }
+
+    /** A VM keeps its previous definition, because the edited one could not start. */
+    record HeldBack(ObjectRef id, Direction direction, Obstacle obstacle) implements SyncProblem {
+
+        /** A planned failover would start the VM without the edit. */
         @Override
         public boolean prevents() {
             return true;

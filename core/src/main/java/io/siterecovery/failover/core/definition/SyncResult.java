@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.definition;
 
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
@@ -27,6 +28,11 @@ public record SyncResult(
         RemainingQuota quota) {
 
     public static final SyncResult NONE = new SyncResult(Optional.empty(), false, 0, List.of());
+
+    /** An edit is checked against empty nodes, so stopping other VMs would not help. */
+    private static final String LARGER_NODE =
+            "provide a larger node there. If the estimate is wrong, annotate the ProtectionGroup with %s=capacity"
+                    .formatted(ApiGroups.IGNORE_OBSTACLES);
 
     public SyncResult(
             Optional<ClusterId> site, boolean compared, int count, List<SyncProblem> findings) {
@@ -119,6 +125,15 @@ public record SyncResult(
                                     way.from(),
                                     way.to(),
                                     ApiGroups.ADOPT);
+            case SyncProblem.HeldBack(var id, var direction, var obstacle) ->
+                    "%s keeps its previous definition, because the edited one could not start on %s: %s. Undo the edit, or %s"
+                            .formatted(
+                                    id,
+                                    direction.to(),
+                                    obstacle.detail(),
+                                    obstacle.cause() == Obstacle.Cause.CAPACITY
+                                            ? LARGER_NODE
+                                            : Obstacle.remedy(List.of(obstacle)));
             case SyncProblem.InUse(var id, var way) ->
                     ("%s differs from the version on %s but is not overwritten, because other workloads on"
                                     + " %s use it. Update or delete it manually on %s")

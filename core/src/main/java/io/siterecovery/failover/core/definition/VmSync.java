@@ -13,11 +13,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Decides how a VM is synced. Its power state is not, and each site keeps its own changes. */
-record VmSync(ObjectSync sync, Predicate<ObjectRef> isAvailable) {
+record VmSync(ObjectSync sync, StandbyCheck standby) {
+
+    /** The parts of a guest's spec whose edits can be evaluated only with the facts about them. */
+    private static final List<String> START_FIELDS =
+            List.of(
+                    "affinity",
+                    "architecture",
+                    "domain",
+                    "networks",
+                    "nodeSelector",
+                    "tolerations",
+                    "topologySpreadConstraints",
+                    "volumes");
 
     Step step() {
         return sync.createOrCompare(this::create, this::compare);
@@ -80,18 +91,36 @@ record VmSync(ObjectSync sync, Predicate<ObjectRef> isAvailable) {
         reversed.notePins(patch);
         DataVolumeTemplates.removeUnused(patch, found);
         ReplicaAffinity.keep(patch, wanted, found);
+        if (START_FIELDS.stream().anyMatch(patch.at("/spec/template/spec")::has)
+                && !standby.describes(sync.source())) {
+            return new Step.Superseded();
+        }
+        // The previous definition is worse than none if it starts the VM on outdated data.
+        Optional<SyncProblem> holdup =
+                patch.has("spec") && !standby.replacesDisk()
+                        ? holdup(wanted, found)
+                        : Optional.empty();
+        return holdup.<Step>map(Step.Defer::new).orElseGet(() -> comparison.update(patch));
+    }
+
+    /** Why the standby site is better off with its previous definition. */
+    private Optional<SyncProblem> holdup(JsonNode wanted, JsonNode found) {
+        // If a site rewrites the scheduling rules, those of the source do not apply at the standby.
+        boolean sizeOnly =
+                SiteChanges.affectScheduling(sync.source()) || SiteChanges.affectScheduling(found);
         List<ObjectRef> missing =
-                patch.has("spec")
-                        ? new NewDependencies(sync.source(), wanted, found).missing(isAvailable)
-                        : List.of();
-        return missing.isEmpty() ? comparison.update(patch) : defer(missing);
+                new NewDependencies(sync.source(), wanted, found).missing(standby::isAvailable);
+        return standby.newObstacle(sizeOnly)
+                .<SyncProblem>map(
+                        obstacle -> new SyncProblem.HeldBack(sync.id(), sync.direction(), obstacle))
+                .or(() -> missing.isEmpty() ? Optional.empty() : Optional.of(awaiting(missing)));
     }
 
     /**
      * An object that is not merely on its way has a finding of its own, which blocks planned
      * failovers.
      */
-    private Step defer(List<ObjectRef> missing) {
+    private SyncProblem awaiting(List<ObjectRef> missing) {
         String why =
                 "keeps its previous definition until %s can use %.500s"
                         .formatted(
@@ -99,7 +128,7 @@ record VmSync(ObjectSync sync, Predicate<ObjectRef> isAvailable) {
                                 missing.stream()
                                         .map(ObjectRef::toString)
                                         .collect(Collectors.joining(", ")));
-        return new Step.Defer(new SyncProblem.Missing(sync.id(), why, false));
+        return new SyncProblem.Missing(sync.id(), why, false);
     }
 
     /**

@@ -104,6 +104,20 @@ public record Demand(
                 overridden);
     }
 
+    /** The same size and devices, with the scheduling rules and CPU model of another definition. */
+    public Demand withRulesOf(Demand other) {
+        return new Demand(
+                namespace,
+                name,
+                other.selectors,
+                other.needs,
+                amounts,
+                size,
+                replicas,
+                other.taken,
+                ignored);
+    }
+
     /** What the scheduler reserves for the VM. */
     public Map<String, Long> requests() {
         Map<String, Long> requests = new TreeMap<>(amounts);

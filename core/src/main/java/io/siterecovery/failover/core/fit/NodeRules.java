@@ -7,6 +7,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.definition.NodeSelectors;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,32 @@ final class NodeRules {
         this.nodes = nodes;
         this.requests = demand.requests();
         nodes.byName().forEach(this::sort);
+    }
+
+    /** The nodes as they will be once none is cordoned, unhealthy or starting. */
+    static Nodes inService(Nodes nodes) {
+        Set<String> passed = new HashSet<>(nodes.passedTaints());
+        passed.addAll(UNHEALTHY);
+        passed.addAll(List.of(CORDON, ApiGroups.NODE_NOT_READY));
+        Map<String, NodeFact> byName = new HashMap<>(nodes.byName());
+        byName.replaceAll((_, node) -> inService(node));
+        return new Nodes(byName, passed);
+    }
+
+    private static NodeFact inService(NodeFact node) {
+        Map<String, String> labels = node.labels();
+        if (labels != null) {
+            labels = new HashMap<>(labels);
+            labels.replace(RUNS_VMS, "true");
+        }
+        return new NodeFact(
+                node.meta(),
+                true,
+                false,
+                node.taints(),
+                labels,
+                node.processor(),
+                node.allocatable());
     }
 
     private void sort(String name, NodeFact node) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Whether VMs can start at a site. Readiness, dry runs, preflight and recovery runs all ask here,
@@ -95,6 +96,24 @@ public record StartCheck(
         return of(nodes, Usage.UNREAD, List.of(List.of(vm))).obstacles().stream()
                 .filter(one -> one.cause() != Cause.ANTI_AFFINITY)
                 .findFirst();
+    }
+
+    /**
+     * The obstacle that a VM has only because of an edit. Nodes that are cordoned or not ready must
+     * not hide it, so both definitions are also checked as if those nodes had returned.
+     */
+    public static Optional<Obstacle> addedByEdit(
+            Nodes nodes, Usage usage, Demand previous, Demand edited) {
+        return Stream.of(NodeRules.inService(nodes), nodes)
+                .filter(site -> of(site, usage, List.of(List.of(previous))).obstacles().isEmpty())
+                .flatMap(site -> of(site, usage, List.of(List.of(edited))).obstacles().stream())
+                .findFirst()
+                // Nor must a quota that is used up.
+                .or(
+                        () ->
+                                usage.equals(Usage.UNREAD)
+                                        ? Optional.empty()
+                                        : addedByEdit(nodes, Usage.UNREAD, previous, edited));
     }
 
     /**

@@ -123,6 +123,20 @@ class GroupFitTest extends GroupScene {
         assertThat(expectedGibibytes()).isEqualTo(12);
     }
 
+    @Test
+    void a_planned_failover_waits_until_an_edit_that_may_not_fit_has_been_compared() {
+        definitions = SyncResult.NONE;
+        runsWith(3);
+        source.status = status();
+        source.vmDefinition = Sites.definition(Sites.sized(new PodSize(6 * GIB, 100, null, null)));
+        assertThat(is("ReadyForFailover")).startsWith("True");
+
+        source.vmDefinition = Sites.definition(Sites.sized(new PodSize(9 * GIB, 100, null, null)));
+        assertThat(is("ReadyForFailover"))
+                .startsWith("Unknown")
+                .contains("the latest definition of VM vm");
+    }
+
     private void resize(long gibibytes) {
         source.vmDefinition =
                 Sites.definition(Sites.sized(new PodSize(gibibytes * GIB, 100, null, null)));

@@ -170,6 +170,7 @@ public final class GroupReport {
         target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
         if (!emergency) {
             missing.addAll(startResources.omittedDisks());
+            target.map(this::uncheckedEdits).ifPresent(missing::addAll);
             target.map(syncState().found()::preventing)
                     .ifPresent(
                             all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
@@ -253,6 +254,19 @@ public final class GroupReport {
                 .map(site -> validations.at(site).warnings())
                 .ifPresent(warnings::addAll);
         return warnings;
+    }
+
+    /** After a restart, a planned failover must wait for the sync to report what it holds back. */
+    private List<MissingPrerequisite> uncheckedEdits(ClusterId target) {
+        return awaitsDefinitions() && isBeingCopiedTo(target)
+                ? new EditFit(observed, target, syncState().found().quota())
+                        .expected().stream()
+                                .map(
+                                        edit ->
+                                                new MissingPrerequisite(
+                                                        "the latest definition of VM " + edit.vm()))
+                                .toList()
+                : List.of();
     }
 
     private boolean isBeingCopiedTo(ClusterId site) {
