@@ -10,7 +10,8 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: only-http, namespace: production}
 spec:
-  podSelector: {}
+  podSelector:
+    matchExpressions: [{key: kubevirt.io/vm, operator: In, values: [web-vm-1, web-vm-2]}]
   ingress: [{ports: [{port: 80}]}]
 ---
 apiVersion: siterecovery.trilio.io/v1alpha1

@@ -63,27 +63,16 @@ public final class DefinitionPairs {
 
     /** The pairs in phases. Pairs of one phase may be compared at the same time. */
     public static List<List<DefinitionPair>> of(
-            TenantView view, GroupObservation observed, Direction way) {
+            TenantView view, GroupObservation observed, Direction way, List<ObjectRef> included) {
         // For a VM that was not recovered, the version at its own site is authoritative.
         Set<String> left = observed.notRecoveredAt(way.from());
-        return of(
-                view,
-                observed,
-                way,
-                member -> !left.contains(member.name()),
-                new IncludedResources(observed, way.from()).toSync());
+        return of(view, observed, way, member -> !left.contains(member.name()), included);
     }
 
     /** The policies that a failover in this direction is waiting for. */
     static List<DefinitionPair> ofAbsentPolicies(
-            TenantView view, GroupObservation observed, Direction way) {
-        return of(
-                        view,
-                        observed,
-                        way,
-                        _ -> false,
-                        new IncludedResources(observed, way.from()).policiesToCreate())
-                .getFirst();
+            TenantView view, GroupObservation observed, Direction way, List<ObjectRef> included) {
+        return of(view, observed, way, _ -> false, included).getFirst();
     }
 
     /**

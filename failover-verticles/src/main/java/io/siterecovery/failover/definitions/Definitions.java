@@ -7,6 +7,7 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.fit.RemainingQuota;
@@ -16,6 +17,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.reachability.IncludedResources;
 import io.siterecovery.failover.core.group.reachability.KeptAddresses;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
+import io.siterecovery.failover.core.network.PodSelection;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
@@ -33,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -94,7 +97,22 @@ public final class Definitions implements Capability {
             }
         }
         batch.redefined().forEach(queue::enqueue);
+        if (batch.changes().stream().anyMatch(Change.GroupSpec.class::isInstance)) {
+            // A policy that is held back may have waited for another group to include policies.
+            findings.keySet().stream()
+                    .filter(this::lacksPolicy)
+                    .sorted(Comparator.comparing(GroupId::toString))
+                    .forEach(queue::enqueue);
+        }
         batch.groups().stream().filter(this::hasNewVolumes).forEach(queue::enqueue);
+    }
+
+    private boolean lacksPolicy(GroupId group) {
+        return findings(group).findings().stream()
+                .anyMatch(
+                        problem ->
+                                problem instanceof SyncProblem.Missing
+                                        && PodSelection.POLICIES.contains(problem.id().kind()));
     }
 
     /** The end of a disk's first sync changes no object, so only DRBD's reports show it. */
@@ -164,10 +182,11 @@ public final class Definitions implements Capability {
         if (!await(guarded.apply(group))) {
             return Optional.empty();
         }
-        IncludedResources included = new IncludedResources(observed, direction.get().from());
+        IncludedResources included = included(observed, direction.get());
         KeptAddresses addresses = new KeptAddresses(observed, direction.get().from());
         SyncCache memory = memory(group, direction.get(), observed);
-        List<List<DefinitionPair>> phases = DefinitionPairs.of(view, observed, direction.get());
+        List<List<DefinitionPair>> phases =
+                DefinitionPairs.of(view, observed, direction.get(), included.toSync());
         SyncPass pass = new SyncPass(services, writes, group, observed, memory);
         RemainingQuota quota = limits.remaining(observed, direction.get().to());
         List<String> waiting =
@@ -226,9 +245,7 @@ public final class Definitions implements Capability {
      * was deleted.
      */
     private Optional<Instant> createAbsentPolicies(GroupId group) {
-        if (views.definition(group)
-                .filter(definition -> NetworkFeatures.of(definition.spec()).policies())
-                .isEmpty()) {
+        if (!includesPolicies(group)) {
             return Optional.empty();
         }
         GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
@@ -247,8 +264,9 @@ public final class Definitions implements Capability {
                                         ? known
                                         : new SyncCache(
                                                 new Direction(from, to), false, epoch(observed)));
+        List<ObjectRef> policies = included(observed, memory.direction).policiesToCreate();
         new SyncPass(services, writes, group, observed, memory)
-                .sync(DefinitionPairs.ofAbsentPolicies(view, observed, memory.direction));
+                .sync(DefinitionPairs.ofAbsentPolicies(view, observed, memory.direction, policies));
         return memory.requeueAt(runtime.now());
     }
 
@@ -276,6 +294,23 @@ public final class Definitions implements Capability {
             }
         }
         return memory.requeueAt(runtime.now());
+    }
+
+    private IncludedResources included(GroupObservation observed, Direction direction) {
+        Set<GroupId> groups = includesPolicies(observed.group()) ? views.groups() : Set.of();
+        Set<String> withPolicies =
+                groups.stream()
+                        .filter(group -> group.namespace().equals(observed.group().namespace()))
+                        .filter(this::includesPolicies)
+                        .flatMap(group -> views.guardedVms(group).stream())
+                        .collect(Collectors.toSet());
+        return new IncludedResources(observed, direction.from(), withPolicies::contains);
+    }
+
+    private boolean includesPolicies(GroupId group) {
+        return views.definition(group)
+                .filter(definition -> NetworkFeatures.of(definition.spec()).policies())
+                .isPresent();
     }
 
     private SyncCache memory(GroupId group, Direction direction, GroupObservation observed) {

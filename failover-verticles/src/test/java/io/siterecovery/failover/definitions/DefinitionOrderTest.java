@@ -124,7 +124,7 @@ class DefinitionOrderTest {
 
     private List<List<DefinitionPair>> pairs(Member... members) {
         return DefinitionPairs.of(
-                view, seen(Optional.empty(), members), new Direction(HERE, THERE));
+                view, seen(Optional.empty(), members), new Direction(HERE, THERE), List.of());
     }
 
     private static GroupObservation seen(Optional<ObservedOwnership> ownership, Member... members) {

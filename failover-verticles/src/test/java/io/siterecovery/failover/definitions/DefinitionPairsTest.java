@@ -287,7 +287,9 @@ class DefinitionPairsTest {
     }
 
     private List<DefinitionPair> pairs() {
-        return DefinitionPairs.of(view, observed(), WAY).stream().flatMap(List::stream).toList();
+        return DefinitionPairs.of(view, observed(), WAY, List.of()).stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     private GroupObservation observed() {

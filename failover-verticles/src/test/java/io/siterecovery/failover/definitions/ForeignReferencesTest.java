@@ -191,7 +191,7 @@ class ForeignReferencesTest {
     }
 
     private List<String> copied() {
-        return DefinitionPairs.of(view, seen(), WAY).stream()
+        return DefinitionPairs.of(view, seen(), WAY, List.of()).stream()
                 .flatMap(List::stream)
                 .map(pair -> pair.id().toString())
                 .toList();

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.reachability.IncludedResources;
+import io.siterecovery.failover.core.group.reachability.ReachableCondition;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ResourceKind;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A group's default-deny also selects the other workloads of its namespace. */
@@ -20,6 +23,13 @@ class SharedPoliciesTest extends NetworkScene {
     private static final String ALLOW =
             "{metadata: {name: %s}, spec: {podSelector: {matchLabels: {%s}}, ingress: [{}], egress: [{}]}}";
     private static final String OFFICE = ALLOW.formatted("office", "app: office");
+
+    private static final String COPY =
+            ", uid: u, annotations: {siterecovery.trilio.io/copy-of: o, siterecovery.trilio.io/seal: u}";
+    private static final String HTTP_ONLY =
+            OFFICE.replace("ingress: [{}]", "ingress: [{ports: [{port: 80}]}]");
+
+    private final Set<String> vmsWithPolicies = new HashSet<>();
 
     SharedPoliciesTest() {
         features = "include: [NetworkPolicies]";
@@ -50,10 +60,7 @@ class SharedPoliciesTest extends NetworkScene {
 
     @Test
     void a_vm_that_runs_at_the_other_site_gets_its_policies_first() {
-        put(
-                TARGET,
-                ResourceKind.POD,
-                "{metadata: {name: launcher, ownerReferences: [{kind: VirtualMachineInstance, name: office}]}}");
+        officeRunsAtTarget();
         assertThat(synced()).containsExactly("office");
 
         put(TARGET, POLICY, OFFICE);
@@ -78,13 +85,13 @@ class SharedPoliciesTest extends NetworkScene {
     @Test
     void an_edit_does_not_extend_a_copy_to_such_a_workload() {
         put(TARGET, ResourceKind.POD, "{metadata: {name: wiki}}");
-        put(
-                TARGET,
-                POLICY,
-                ALLOW.formatted(
-                        "deny, uid: u, annotations: {siterecovery.trilio.io/copy-of: o, siterecovery.trilio.io/seal: u}",
-                        "app: web"));
+        put(TARGET, POLICY, ALLOW.formatted("deny" + COPY, "app: web"));
         assertThat(synced()).doesNotContain("deny");
+        assertThat(included().findings()).singleElement().matches(finding -> finding.prevents());
+        assertThat(ReachableCondition.emergencyWarnings(observe(), SOURCE))
+                .singleElement()
+                .asString()
+                .contains("deny is outdated on cluster2");
     }
 
     @Test
@@ -103,11 +110,55 @@ class SharedPoliciesTest extends NetworkScene {
         assertThat(synced()).isEmpty();
     }
 
+    @Test
+    void a_vm_without_an_allow_policy_is_not_cut_off_and_members_do_not_silently_lose_theirs() {
+        officeRunsAtTarget();
+        put(SOURCE, POLICY, ALLOW.formatted("office", "app: other"));
+
+        assertThat(synced()).isEmpty();
+        assertThat(included().policiesToCreate()).isEmpty();
+        assertThat(included().findings())
+                .singleElement()
+                .asString()
+                .contains("would cut off VM office");
+        assertThat(included().missingPolicies()).hasSize(1);
+        assertThat(ReachableCondition.emergencyWarnings(observe(), SOURCE)).hasSize(1);
+    }
+
+    @Test
+    void a_vm_is_restricted_only_if_its_own_group_includes_policies() {
+        officeRunsAtTarget();
+        put(SOURCE, POLICY, HTTP_ONLY);
+        assertThat(synced()).isEmpty();
+
+        vmsWithPolicies.add("office");
+        assertThat(synced()).containsExactly("office");
+        put(TARGET, POLICY, HTTP_ONLY);
+        assertThat(synced()).containsExactly("deny");
+    }
+
+    @Test
+    void an_edit_does_not_remove_the_rule_that_keeps_a_workload_open() {
+        officeRunsAtTarget();
+        put(TARGET, POLICY, DENY);
+        put(TARGET, POLICY, ALLOW.formatted("all" + COPY, ""));
+        put(SOURCE, POLICY, ALLOW.formatted("all", "app: web"));
+
+        assertThat(synced()).doesNotContain("all");
+    }
+
+    private void officeRunsAtTarget() {
+        put(
+                TARGET,
+                ResourceKind.POD,
+                "{metadata: {name: launcher, ownerReferences: [{kind: VirtualMachineInstance, name: office}]}}");
+    }
+
     private List<String> synced() {
         return included().toSync().stream().map(ObjectRef::name).toList();
     }
 
     private IncludedResources included() {
-        return new IncludedResources(observe(), SOURCE);
+        return new IncludedResources(observe(), SOURCE, vmsWithPolicies::contains);
     }
 }

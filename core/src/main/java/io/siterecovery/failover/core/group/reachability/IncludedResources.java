@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,9 +41,21 @@ public final class IncludedResources {
     private final SiteObjects source;
     private final SiteObjects target;
     private final PodSelection members;
+    private final Predicate<String> wantsPolicies;
     private final Map<ResourceKind, PolicyCopies> policies = new HashMap<>();
 
+    /** For questions that do not depend on other groups. */
     public IncludedResources(GroupObservation observed, ClusterId from) {
+        this(observed, from, _ -> false);
+    }
+
+    /**
+     * @param wantsPolicies whether a VM of the namespace is in a group that includes
+     *     NetworkPolicies
+     */
+    public IncludedResources(
+            GroupObservation observed, ClusterId from, Predicate<String> wantsPolicies) {
+        this.wantsPolicies = wantsPolicies;
         this.observed = observed;
         this.features = NetworkFeatures.of(observed);
         this.from = from;
@@ -93,7 +106,7 @@ public final class IncludedResources {
     }
 
     private List<Neighbor> neighbors() {
-        return Neighbor.of(source, target, memberNames().collect(Collectors.toSet()));
+        return Neighbor.of(target, memberNames().collect(Collectors.toSet()), wantsPolicies);
     }
 
     private Stream<JsonNode> chosen(ResourceKind kind) {
@@ -237,6 +250,14 @@ public final class IncludedResources {
                 .toList();
     }
 
+    /** The policies of members whose copies have other rules. */
+    List<ObjectRef> outdatedPolicies() {
+        return PodSelection.POLICIES.stream()
+                .filter(_ -> features.policies())
+                .flatMap(kind -> ids(kind, chosen(kind).filter(policies(kind)::isOutdated)))
+                .toList();
+    }
+
     /**
      * What comparing the objects does not show: missing permissions and kinds, and copies that the
      * other site does not serve.
@@ -289,7 +310,7 @@ public final class IncludedResources {
                             why ->
                                     findings.add(
                                             new SyncProblem.Missing(
-                                                    id, why, copies.isMissing(policy))));
+                                                    id, why, copies.selectsMember(policy))));
         }
         return findings;
     }

@@ -8,24 +8,25 @@ import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A workload outside a group that runs in its namespace at the standby site, where the group's
  * copies may select it.
  *
  * @param name with its kind, for messages
- * @param isAtSource whether it is a VM that the active site has too, so that the policies there
- *     were written with it in mind
+ * @param wantsPolicies whether it is a VM whose own group includes NetworkPolicies
  */
-record Neighbor(String name, JsonNode labels, boolean isAtSource, boolean hasSecondaryNetwork) {
-    static List<Neighbor> of(SiteObjects source, SiteObjects target, Set<String> members) {
+record Neighbor(String name, JsonNode labels, boolean wantsPolicies, boolean hasSecondaryNetwork) {
+    static List<Neighbor> of(
+            SiteObjects target, Set<String> members, Predicate<String> wantsPolicies) {
         return target.of(ResourceKind.POD).stream()
                 .filter(pod -> isWorkload(pod) && !members.contains(KeptAddresses.vmOf(pod)))
-                .map(pod -> of(pod, source, target))
+                .map(pod -> of(pod, target, wantsPolicies))
                 .toList();
     }
 
-    private static Neighbor of(JsonNode pod, SiteObjects source, SiteObjects target) {
+    private static Neighbor of(JsonNode pod, SiteObjects target, Predicate<String> wantsPolicies) {
         String vm = KeptAddresses.vmOf(pod);
         return new Neighbor(
                 vm.isEmpty() ? "pod " + ObjectSummary.name(pod) : "VM " + vm,
@@ -33,7 +34,7 @@ record Neighbor(String name, JsonNode labels, boolean isAtSource, boolean hasSec
                         .get(vm)
                         .map(PodSelection::labelsOf)
                         .orElseGet(() -> pod.at("/metadata/labels")),
-                source.of(ResourceKind.VIRTUAL_MACHINE).get(vm).isPresent(),
+                !vm.isEmpty() && wantsPolicies.test(vm),
                 !ObjectSummary.annotation(pod, NetworkNames.MULTUS).isEmpty());
     }
 

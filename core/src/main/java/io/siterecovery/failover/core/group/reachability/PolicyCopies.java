@@ -10,7 +10,10 @@ import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,8 +23,10 @@ import java.util.stream.Stream;
  * copied without the policies that allow traffic would cut off the other workloads of the
  * namespace.
  *
- * <p>Safety: another VM that a copy selects gets all of its policies, which are called companions
- * here. A workload that the active site does not have is never isolated by a copy.
+ * <p>Safety: no write is the first to restrict the traffic of another workload, unless that is a VM
+ * whose own group includes policies. Any other VM that a copy selects gets all of its policies,
+ * which are called companions here. A copy is held back and never narrowed, because a narrowed
+ * selector would not cover a member whose labels change at the other site.
  */
 final class PolicyCopies {
     private final ResourceKind kind;
@@ -109,19 +114,23 @@ final class PolicyCopies {
                 .orElse(true);
     }
 
-    /** Whether a member would run without this policy at the other site. */
-    boolean isMissing(JsonNode policy) {
-        return own.contains(policy) && copyOf(policy).isEmpty();
+    boolean selectsMember(JsonNode policy) {
+        return own.contains(policy);
+    }
+
+    /** Whether the policy has a copy that follows it, but has other rules. */
+    boolean isOutdated(JsonNode policy) {
+        return copyOf(policy)
+                .filter(
+                        copy ->
+                                differ(policy, copy)
+                                        && new Overwrite(kind, policy, copy).isSyncedCopy())
+                .isPresent();
     }
 
     /** Why the policy must not be written to the other site now. */
     Optional<String> obstacle(JsonNode policy) {
-        if (copyOf(policy)
-                .filter(
-                        copy ->
-                                !differ(policy, copy)
-                                        || !new Overwrite(kind, policy, copy).isSyncedCopy())
-                .isPresent()) {
+        if (copyOf(policy).isPresent() && !isOutdated(policy)) {
             return Optional.empty();
         }
         return Stream.of(ResourceKind.POD, ResourceKind.VIRTUAL_MACHINE)
@@ -130,15 +139,15 @@ final class PolicyCopies {
                 .or(
                         () ->
                                 neighbors.stream()
-                                        .filter(neighbor -> wouldIsolate(policy, neighbor))
+                                        .filter(neighbor -> wouldRestrict(policy, neighbor))
                                         .flatMap(neighbor -> harm(policy, neighbor).stream())
                                         .findFirst());
     }
 
     private Optional<String> harm(JsonNode policy, Neighbor neighbor) {
-        if (!neighbor.isAtSource()) {
+        if (!neighbor.wantsPolicies()) {
             return Optional.of(
-                    "it would cut off %s on %s. Give that workload a policy with the same policyTypes there, or create this policy there yourself"
+                    "it would cut off %s on %s. Give that workload a policy with the same policyTypes there, or include NetworkPolicies in its group"
                             .formatted(neighbor.name(), to));
         }
         return companions.stream()
@@ -157,22 +166,31 @@ final class PolicyCopies {
                                                 ObjectSummary.name(companion)));
     }
 
-    private boolean wouldIsolate(JsonNode policy, Neighbor neighbor) {
-        return neighbor.isSelectedBy(kind, policy)
-                && Stream.of(NetworkPolicy.INGRESS, NetworkPolicy.EGRESS)
-                        .filter(
-                                direction ->
-                                        new NetworkPolicy(policy)
-                                                .isolates(neighbor.labels(), direction))
-                        .anyMatch(
-                                direction ->
-                                        target.of(kind).stream()
-                                                .noneMatch(
-                                                        there ->
-                                                                new NetworkPolicy(there)
-                                                                        .isolates(
-                                                                                neighbor.labels(),
-                                                                                direction)));
+    /** An edit can also restrict a workload by removing the rule that allowed its traffic. */
+    private boolean wouldRestrict(JsonNode policy, Neighbor neighbor) {
+        Map<String, JsonNode> before = target.of(kind).objects();
+        Map<String, JsonNode> after = new HashMap<>(before);
+        after.put(ObjectSummary.name(policy), policy);
+        return Stream.of(NetworkPolicy.INGRESS, NetworkPolicy.EGRESS)
+                .anyMatch(
+                        direction ->
+                                isOpen(neighbor, direction, before.values())
+                                        && !isOpen(neighbor, direction, after.values()));
+    }
+
+    /** Whether the policies allow all traffic of a workload in one direction. */
+    private boolean isOpen(Neighbor neighbor, String direction, Collection<JsonNode> policies) {
+        List<NetworkPolicy> isolating =
+                policies.stream()
+                        .filter(policy -> neighbor.isSelectedBy(kind, policy))
+                        .map(NetworkPolicy::new)
+                        .filter(policy -> policy.isolates(neighbor.labels(), direction))
+                        .toList();
+        // A rule without peers and ports matches everything.
+        return isolating.isEmpty()
+                || isolating.stream()
+                        .flatMap(policy -> policy.rules(direction).valueStream())
+                        .anyMatch(rule -> rule.valueStream().allMatch(JsonNode::isEmpty));
     }
 
     private Optional<JsonNode> copyOf(JsonNode policy) {

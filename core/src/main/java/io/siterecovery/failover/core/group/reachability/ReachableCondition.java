@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group.reachability;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
@@ -106,8 +107,13 @@ public final class ReachableCondition {
     /** What an emergency failover from this site cannot take care of. */
     public static List<String> emergencyWarnings(GroupObservation observed, ClusterId from) {
         List<String> warnings = new ArrayList<>();
-        new IncludedResources(observed, from)
-                .absentPolicies()
+        IncludedResources included = new IncludedResources(observed, from);
+        for (ObjectRef policy : included.outdatedPolicies()) {
+            warnings.add(
+                    "%s is outdated on %s, so it may not protect the VMs there"
+                            .formatted(policy, observed.otherThan(from)));
+        }
+        included.absentPolicies()
                 .forEach(
                         policy ->
                                 warnings.add(
