@@ -13,6 +13,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.sandbox.players.ResourceDefinition.Options;
+import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
+import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.time.Duration;
 import java.util.List;
@@ -385,6 +388,105 @@ class DefinitionsE2E {
                         .replace("planned", "emergency"));
         completes(in.dr, NAMESPACE, "front-now");
         becomes(in.primary, "vmi", "web-vm-2", "{.status.phase}", "Running");
+    }
+
+    @Test
+    void the_standby_site_keeps_the_last_definition_that_can_start() {
+        String vm = "app-server-2";
+        String volumes = "{.spec.template.spec.volumes[*].name}";
+        String disk = "{\"name\": \"%1$s\", \"persistentVolumeClaim\": {\"claimName\": \"%1$s\"}}";
+        in.primary.apply(group(CANONICAL, NAMESPACE, "edited", vm));
+        said(in.primary, "edited", "ReadyForFailover", "True Ready");
+
+        change(vm, "{\"spec\": {\"template\": {\"spec\": {\"nodeSelector\": {\"rack\": \"a\"}}}}}");
+        said(in.primary, "edited", "Synced", "requires a node with labels rack=a");
+        in.primary.apply(failover(CANONICAL, NAMESPACE, "edited-planned", "edited", "dr"));
+        assertThat(FailoverWorld.refusal(in.primary, NAMESPACE, "edited-planned"))
+                .contains("keeps its previous definition");
+        in.dr.ok("label", "nodes", "--all", "rack=a");
+        becomes(in.dr, "vm", vm, "{.spec.template.spec.nodeSelector.rack}", "a");
+
+        whileDiskSyncs(
+                "first",
+                () -> {
+                    add(vm, disk.formatted("first"));
+                    becomes(in.dr, "pvc", "first", "{.metadata.name}", "first");
+                    said(in.primary, "edited", "ReadyForEmergency", "DataAtRisk");
+                    said(in.primary, "edited", "Synced", "can use PersistentVolumeClaim first");
+                });
+        becomes(in.dr, "vm", vm, volumes, "root first");
+
+        whileDiskSyncs(
+                "second",
+                () -> {
+                    add(vm, disk.formatted("first") + ", " + disk.formatted("second"));
+                    becomes(in.dr, "pvc", "second", "{.metadata.name}", "second");
+                    memory(in.primary, vm, "900Ti");
+                    said(in.primary, "edited", "Synced", "no node has room");
+                    in.dr.apply(FailoverWorld.emergency(NAMESPACE, "edited-now", "edited", false));
+                    completes(in.dr, NAMESPACE, "edited-now");
+                });
+        becomes(in.dr, "vmi", vm, "{.status.phase}", "Running");
+        assertThat(field(in.dr, "vm", vm, volumes)).isEqualTo("root first");
+        said(in.dr, "edited", "Synced", "was changed at both sites");
+        assertThat(field(in.primary, "vm", vm, MEMORY)).isEqualTo("900Ti");
+    }
+
+    /** Creates a disk whose replica at the DR site is Inconsistent until the steps have ended. */
+    private void whileDiskSyncs(String name, Runnable steps) {
+        var drbd = in.world.drbd();
+        // The VM needs a node with replicas of all its disks.
+        String node = "cluster1-node2";
+        drbd.resources()
+                .create(
+                        name,
+                        1 << 30,
+                        List.of(node, "cluster2-node2"),
+                        new Options(Protocol.C, Quorum.OFF));
+        drbd.run(node, List.of("drbdadm", "disconnect", name));
+        drbd.open(node, name, 0);
+        await().atMost(TIMEOUT).until(() -> drbd.acknowledgedBytes(node, name) >= 256 << 10);
+        drbd.close(node, name, 0);
+        drbd.resyncRate(1);
+        List<String> status = List.of("drbdsetup", "status", "--json");
+        try {
+            drbd.run(node, List.of("drbdadm", "connect", name));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () ->
+                                    assertThat(drbd.run(node, status).toString())
+                                            .contains("Inconsistent"));
+            in.primary.apply(
+                    """
+                    apiVersion: v1
+                    kind: PersistentVolume
+                    metadata: {name: %1$s}
+                    spec:
+                      storageClassName: linstor-geo
+                      volumeMode: Block
+                      accessModes: [ReadWriteMany]
+                      capacity: {storage: 1Gi}
+                      csi: {driver: linstor.csi.linbit.com, volumeHandle: %1$s}
+                      claimRef: {kind: PersistentVolumeClaim, namespace: %2$s, name: %1$s}
+                    ---
+                    apiVersion: v1
+                    kind: PersistentVolumeClaim
+                    metadata: {name: %1$s, namespace: %2$s}
+                    spec:
+                      storageClassName: linstor-geo
+                      volumeMode: Block
+                      accessModes: [ReadWriteMany]
+                      resources: {requests: {storage: 1Gi}}
+                      volumeName: %1$s
+                    """
+                            .formatted(name, NAMESPACE));
+            steps.run();
+        } finally {
+            // A resync keeps the rate with which it has started.
+            drbd.resyncRate(200L << 20);
+            drbd.run(node, List.of("drbdadm", "disconnect", name));
+            drbd.run(node, List.of("drbdadm", "connect", name));
+        }
     }
 
     private void change(String vm, String patch) {
