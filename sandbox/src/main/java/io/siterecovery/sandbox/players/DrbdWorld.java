@@ -24,6 +24,7 @@ public final class DrbdWorld implements DrbdHosts {
     private final DrbdAdmin admin = new DrbdAdmin(kernels);
     private final DiskWrites writes = new DiskWrites(resources::losses);
     final ManualResources manual = new ManualResources(kernels, writes);
+    private final LinstorNodes linstor = new LinstorNodes(kernels);
     private final ControlServer control;
     private volatile boolean shareable = true;
 
@@ -58,7 +59,7 @@ public final class DrbdWorld implements DrbdHosts {
 
     /** The hosts as LINSTOR manages them. */
     public LinstorNodes linstor() {
-        return new LinstorNodes(kernels);
+        return linstor;
     }
 
     @Override

@@ -4,16 +4,19 @@ import io.siterecovery.sandbox.players.DrbdCommand.Output;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * Destroyed hosts, and the {@code linstor} commands that replace their replicas. A destroyed
- * replica stays in its peers' configuration until {@code node lost}, even if a new host has the old
- * name. It also adds and removes the diskless replicas of attachments.
+ * Destroyed hosts, and the {@code linstor} commands that replace their replicas. Until {@code node
+ * lost}, a destroyed host stays registered and offline, and its replicas stay in their peers'
+ * configuration. Only then does a new host with its name join. This class also adds and removes the
+ * diskless replicas of attachments.
  */
 public final class LinstorNodes implements DrbdHosts.DisklessAccess {
 
@@ -22,6 +25,7 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
     private static final int FIRST_PORT = 7000;
 
     private final DrbdKernels kernels;
+    private final Set<String> destroyed = new HashSet<>();
     private final Map<String, Map<String, String>> origins = new ConcurrentHashMap<>();
 
     LinstorNodes(DrbdKernels kernels) {
@@ -31,6 +35,7 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
     /** Destroys the disks of hosts that are off. When such a host starts, it has no resources. */
     public void destroy(Collection<String> nodes) {
         synchronized (kernels) {
+            destroyed.addAll(nodes);
             kernels.resources.values().stream()
                     .flatMap(resource -> resource.replicas.stream())
                     .filter(replica -> nodes.contains(replica.node))
@@ -54,10 +59,18 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
         return origins.getOrDefault(resource, Map.of());
     }
 
+    /** Whether the controller is connected to the node's satellite. */
+    boolean isOnline(String node) {
+        synchronized (kernels) {
+            return !destroyed.contains(node)
+                    && kernels.nodes.find(node).filter(host -> host.powered).isPresent();
+        }
+    }
+
     @Override
     public boolean isPossibleOn(String node) {
         synchronized (kernels) {
-            return kernels.nodes.get(node).runsDrbd();
+            return isOnline(node) && kernels.nodes.get(node).runsDrbd();
         }
     }
 
@@ -121,18 +134,17 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
         if (kernels.nodes.find(node).isEmpty()) {
             return Optional.of("Node '%s' not found.".formatted(node));
         }
-        boolean online = kernels.nodes.get(node).powered;
+        if (isOnline(node)) {
+            return Optional.of(
+                    "Node '%s' still connected, please use the 'DelNode' api.".formatted(node));
+        }
         List<Replica> lost =
                 kernels.resources.values().stream()
                         .flatMap(resource -> resource.replicas.stream())
-                        .filter(
-                                replica ->
-                                        replica.node.equals(node) && (replica.destroyed || !online))
+                        .filter(replica -> replica.node.equals(node))
                         .toList();
-        if (online && lost.isEmpty()) {
-            return Optional.of("Node '%s' is still connected.".formatted(node));
-        }
         lost.forEach(LinstorNodes::remove);
+        destroyed.remove(node);
         return Optional.empty();
     }
 
@@ -149,7 +161,7 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
         if (resource == null) {
             return Optional.of("Resource definition '%s' not found.".formatted(name));
         }
-        if (kernels.nodes.find(node).filter(DrbdNodes.Node::runsDrbd).isEmpty()) {
+        if (!isPossibleOn(node)) {
             return Optional.of("Node '%s' is unknown or not connected.".formatted(node));
         }
         if (isOn(resource, node)) {
@@ -180,10 +192,7 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
                         && resource.replicas.stream().allMatch(replica -> replica.diskful);
         kernels.nodes.names().stream()
                 .filter(node -> needed && !isOn(resource, node))
-                .filter(
-                        node ->
-                                kernels.nodes.get(node).site.equals(site)
-                                        && kernels.nodes.get(node).runsDrbd())
+                .filter(node -> kernels.nodes.get(node).site.equals(site) && isPossibleOn(node))
                 .findFirst()
                 .ifPresent(node -> resource.bringUp(add(resource, node, false)));
     }

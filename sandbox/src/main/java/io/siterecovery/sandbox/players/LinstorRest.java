@@ -182,7 +182,7 @@ public final class LinstorRest implements ProxiedService {
         for (String node : drbd.nodes()) {
             nodes.addObject()
                     .put("name", node)
-                    .put("connection_status", drbd.isPowered(node) ? "ONLINE" : "OFFLINE")
+                    .put("connection_status", drbd.linstor().isOnline(node) ? "ONLINE" : "OFFLINE")
                     .putObject("props")
                     .put("Aux/site", drbd.siteOf(node).orElseThrow());
         }
@@ -220,7 +220,7 @@ public final class LinstorRest implements ProxiedService {
             if (!replica.diskful()) {
                 one.putArray("flags").add("DRBD_DISKLESS").add("TIE_BREAKER");
             }
-            boolean online = drbd.isPowered(replica.node());
+            boolean online = drbd.linstor().isOnline(replica.node());
             ObjectNode layer = one.putObject("layer_object").put("type", "DRBD");
             ArrayNode devices = layer.putObject("drbd").putArray("drbd_volumes");
             ArrayNode volumes = one.putArray("volumes");
@@ -281,7 +281,7 @@ public final class LinstorRest implements ProxiedService {
             for (ReplicaState replica :
                     drbd.resources().replicas(order.path("resource_name").asText())) {
                 resyncs |=
-                        drbd.isPowered(replica.node())
+                        drbd.linstor().isOnline(replica.node())
                                 && order.path("nodes")
                                         .valueStream()
                                         .anyMatch(n -> n.asText().equals(replica.node()))
@@ -321,7 +321,7 @@ public final class LinstorRest implements ProxiedService {
             pauses.suspended(resource);
         }
         for (ReplicaState replica : drbd.resources().replicas(resource)) {
-            if (drbd.isPowered(replica.node())) {
+            if (drbd.linstor().isOnline(replica.node())) {
                 drbd.admin().suspend(replica.node(), resource, suspended);
             }
         }

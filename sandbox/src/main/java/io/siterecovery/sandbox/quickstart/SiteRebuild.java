@@ -121,7 +121,7 @@ final class SiteRebuild implements AutoCloseable {
                 %s and all its disks were destroyed and replaced with an empty cluster: %s
                 After you have recovered its VMs, add the new cluster as shown below. Its node agents then start automatically.
                 %s
-                Then run pgctl deployment rebuild-replicas for each deployment. To run the linstor commands yourself instead, first run:
+                Then run pgctl deployment rebuild-replicas for each deployment. A new node joins LINSTOR once the old node of its name is removed. To run linstor commands yourself, first run:
                   export PATH=%s:$PATH"""
                 .formatted(
                         site.cluster(),

@@ -105,6 +105,12 @@ class ReplaceSiteE2E {
                                 .text(),
                 "denied");
 
+        // The runbook has the user remove old nodes. pgctl removes those that remain.
+        String disk = in.dr.field("pvc", "web-disk", NAMESPACE, "{.spec.volumeName}");
+        String node = find(status, "linstor resource create (\\S+) " + disk).getFirst();
+        assertThat(lose(node)).isEmpty();
+        assertThat(lose(node)).singleElement().asString().contains("still connected");
+
         Kubectl.Answer rebuilt =
                 pgctl.confirm(
                         documented("runbook", "pgctl deployment rebuild-replicas")
@@ -151,6 +157,11 @@ class ReplaceSiteE2E {
                                         "pgctl (?:config add-cluster|kubeconfig|deployment replace-site)")
                                 .replace("http://127.0.0.1:8080", server)
                         + " --yes");
+    }
+
+    /** Returns the errors of {@code linstor node lost}. */
+    private List<String> lose(String node) {
+        return in.world.hosts().run(node, List.of("linstor", "node", "lost", node)).stderr();
     }
 
     private void saveKubeconfig() throws IOException {

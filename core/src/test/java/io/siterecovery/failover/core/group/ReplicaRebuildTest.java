@@ -66,6 +66,14 @@ class ReplicaRebuildTest extends GroupScene {
     }
 
     @Test
+    void creates_the_replica_under_the_name_that_it_frees() {
+        newNodes = agents("n1", "n3", "n4", "n5");
+
+        assertThat(commands())
+                .containsExactly("linstor node lost n1", "linstor resource create n1 pvc-1");
+    }
+
+    @Test
     void forgets_a_node_that_no_cluster_has_but_no_tie_breaker_at_a_third_site() {
         newNodes = agents("new");
         Replication reported = replication(with(ALONE, s -> morePeers(s, "third")));

@@ -237,11 +237,31 @@ public final class ReplicaRebuild {
         return "linstor resource create " + node(disk.volume().vm()) + " " + disk.resource() + pool;
     }
 
-    /** One node for all disks of a VM: the one that has some of them already, if there is one. */
+    /**
+     * One node for all disks of a VM: the one that has some of them already, or else the one with
+     * the name of the lost node that had them. That name is free once the listed nodes are removed,
+     * while LINSTOR may still have an old node under any other.
+     */
     private String node(String vm) {
-        return observed.replication().of(Set.of(vm)).volumes().stream()
-                .flatMap(v -> v.resource().stream().flatMap(r -> withDisk(v, r, standby).stream()))
-                .map(NodeReport::node)
+        List<GroupVolume> volumes = observed.replication().of(Set.of(vm)).volumes();
+        Stream<String> current =
+                volumes.stream()
+                        .flatMap(
+                                v ->
+                                        v.resource().stream()
+                                                .flatMap(r -> withDisk(v, r, standby).stream()))
+                        .map(NodeReport::node);
+        Stream<String> former =
+                volumes.stream()
+                        .flatMap(v -> v.resource().stream())
+                        .flatMap(this::lostPeers)
+                        .filter(
+                                peer ->
+                                        peer.volumes().stream()
+                                                .noneMatch(v -> Boolean.TRUE.equals(v.client())))
+                        .map(Peer::name)
+                        .sorted();
+        return Stream.concat(current, former)
                 .filter(nodes::contains)
                 .findFirst()
                 .orElseGet(() -> nodes.get(Math.floorMod(vm.hashCode(), nodes.size())));
