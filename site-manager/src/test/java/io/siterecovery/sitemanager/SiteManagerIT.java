@@ -68,6 +68,7 @@ class SiteManagerIT {
     private volatile int quorumFault;
 
     private final AtomicInteger tokens = new AtomicInteger();
+    private final AtomicInteger droppedRequests = new AtomicInteger();
     private String url = "";
     private List<String> served = List.of();
 
@@ -119,6 +120,7 @@ class SiteManagerIT {
         callers.add(String.valueOf(request.getHeader(AUTHORIZATION)));
         if (String.valueOf(request.path()).startsWith("/issuer/")) {
             if (issuerIsDown) {
+                droppedRequests.incrementAndGet();
                 request.connection().close();
             } else {
                 issue(request);
@@ -215,8 +217,10 @@ class SiteManagerIT {
                 .contains("the issuer 127.0.0.1 is unreachable; log in with a token");
         assertThat(post("ada", url).statusCode()).isEqualTo(200);
 
-        // The first token has been due for renewal since then.
-        await().pollDelay(Duration.ofSeconds(2)).until(() -> tokens.get() == before);
+        // Only a renewal of the first token can cause another request.
+        int dropped = droppedRequests.get();
+        await().atMost(TIMEOUT).until(() -> droppedRequests.get() > dropped);
+        assertThat(tokens).hasValue(before);
         issuerIsDown = false;
         await().atMost(TIMEOUT).until(() -> tokens.get() > before);
         assertThat(get("/api/session", session).statusCode()).isEqualTo(200);

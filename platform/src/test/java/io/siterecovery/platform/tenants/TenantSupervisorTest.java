@@ -112,8 +112,8 @@ class TenantSupervisorTest {
         await().atMost(TIMEOUT).until(() -> run.notReady().orElse("").contains("no luck"));
         end(run);
         assertThat(log).containsExactly("failed a", "gone");
-        // The timer of the retry has no effect.
-        await().pollDelay(Duration.ofMillis(900)).atMost(TIMEOUT).until(() -> true);
+        // Timers of one context fire in the sequence of their deadlines, so the retry comes first.
+        vertx.timer(900).await();
         assertThat(log).containsExactly("failed a", "gone");
     }
 

@@ -18,6 +18,7 @@ import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Role;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,6 +32,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -121,11 +125,12 @@ class DrbdAgentIT {
      * brokers know it.
      */
     @Test
-    void an_agent_that_was_not_let_in_at_first_is_heard_later() throws IOException {
+    void an_agent_that_was_not_let_in_at_first_is_heard_later() throws Exception {
         kafka.createUser("agent", "another");
         dump(DUMP.subList(0, 4));
+        double before = failedLogins();
         agent.start();
-        await().pollDelay(Duration.ofSeconds(2)).atMost(TIMEOUT).until(() -> true);
+        await().atMost(TIMEOUT).until(() -> failedLogins() > before);
         assertThat(topic.all()).isEmpty();
         kafka.createUser("agent", "secret");
         assertThat(awaitState("r0").role().is(Role.PRIMARY)).isTrue();
@@ -510,5 +515,19 @@ class DrbdAgentIT {
         tree.remove(List.of("node", "incarnation", "sequence", "observedAt"));
         tree.path("peers").forEach(peer -> ((ObjectNode) peer).remove("lastInSync"));
         return tree;
+    }
+
+    /** The broker runs in this JVM. */
+    private static double failedLogins() throws JMException {
+        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+        double total = 0;
+        for (ObjectName processor :
+                beans.queryNames(
+                        new ObjectName(
+                                "kafka.server:type=socket-server-metrics,listener=*,networkProcessor=*"),
+                        null)) {
+            total += (Double) beans.getAttribute(processor, "failed-authentication-total");
+        }
+        return total;
     }
 }
