@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RealConformanceIT {
 
     /** Needs an etcd that can be asked for progress, and conda-forge has none that new. */
-    private static final String STREAMING_LIST = "marks the end of the present for who asks";
+    private static final String STREAMING_LIST = "marks the end of the initial events on request";
 
     @TempDir static Path dir;
 

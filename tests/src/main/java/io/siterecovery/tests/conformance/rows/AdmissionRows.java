@@ -30,7 +30,7 @@ public final class AdmissionRows {
         return List.of(
                 Row.of(AREA, "the fence: nobody starts a listed VM", AdmissionRows::starts)
                         .since(POLICIES),
-                Row.of(AREA, "the fence: nor makes it again", AdmissionRows::remakes)
+                Row.of(AREA, "the fence: nobody recreates a listed VM", AdmissionRows::remakes)
                         .since(POLICIES),
                 Row.of(AREA, "the fence: stops and other writes pass", AdmissionRows::passes)
                         .since(POLICIES),
@@ -46,7 +46,7 @@ public final class AdmissionRows {
                                 "a pod's binding is checked against every selected Node",
                                 BindingRows::admitted)
                         .since(POLICIES),
-                Row.of(AREA, "a policy that makes no sense is refused", AdmissionRows::malformed)
+                Row.of(AREA, "an invalid policy is refused", AdmissionRows::malformed)
                         .since(POLICIES));
     }
 

@@ -32,7 +32,7 @@ public final class ApplyRows {
                         .since(STABLE),
                 Row.of(
                                 AREA,
-                                "what is no longer applied goes, unless others have it",
+                                "an omitted field is removed unless another manager owns it",
                                 ApplyRows::prunes)
                         .since(STABLE),
                 Row.of(

@@ -25,7 +25,7 @@ public final class AuthRows {
     public static List<Row> rows() {
         return List.of(
                 Row.of(AREA, "no or bad credentials: 401 or 403", AuthRows::badCredentials),
-                Row.of(AREA, "403 as the real one says it", AuthRows::forbidden),
+                Row.of(AREA, "403 with the message of Kubernetes", AuthRows::forbidden),
                 Row.of(AREA, "a Role and its binding, by verb and name", AuthRows::roles),
                 Row.of(
                         AREA,

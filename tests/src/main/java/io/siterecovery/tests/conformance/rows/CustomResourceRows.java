@@ -33,10 +33,7 @@ public final class CustomResourceRows {
                         AREA,
                         "every served version shows the same object",
                         CustomResourceRows::versions),
-                Row.of(
-                        AREA,
-                        "a definition that makes no sense is refused",
-                        CustomResourceRows::badDefinitions));
+                Row.of(AREA, "an invalid CRD is refused", CustomResourceRows::badDefinitions));
     }
 
     private static void status(Target t) throws Exception {

@@ -30,7 +30,7 @@ public final class DeleteRows {
                         DeleteRows::finalizers),
                 Row.of(
                         AREA,
-                        "an object that goes takes no new finalizers",
+                        "a terminating object accepts no new finalizers",
                         DeleteRows::noNewFinalizers),
                 Row.of(AREA, "collections by selector", DeleteRows::collections),
                 Row.of(AREA, "a pod on a node waits for its kubelet", DeleteRows::pods),
@@ -38,7 +38,10 @@ public final class DeleteRows {
                         AREA,
                         "an eviction deletes a pod, unless a budget selects it",
                         DeleteRows::evictions),
-                Row.of(AREA, "a namespace that goes takes nothing new", DeleteRows::namespaces));
+                Row.of(
+                        AREA,
+                        "a terminating namespace accepts no new objects",
+                        DeleteRows::namespaces));
     }
 
     private static void atOnce(Target t) throws Exception {

@@ -23,7 +23,7 @@ public final class DiscoveryRows {
         return List.of(
                 Row.of(AREA, "groups and versions", DiscoveryRows::groups),
                 Row.of(AREA, "resources with verbs and short names", DiscoveryRows::resources),
-                Row.of(AREA, "a new definition shows up", DiscoveryRows::definitions),
+                Row.of(AREA, "a new CRD is listed", DiscoveryRows::definitions),
                 Row.of(AREA, "aggregated discovery", DiscoveryRows::aggregated).since(AGGREGATED),
                 Row.of(AREA, "OpenAPI v3 of custom resources", DiscoveryRows::customSchemas)
                         .since(OPENAPI_V3),

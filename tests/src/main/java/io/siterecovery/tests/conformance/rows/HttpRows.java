@@ -29,7 +29,7 @@ public final class HttpRows {
     /** In the order of the table. */
     public static List<Row> rows() {
         return List.of(
-                Row.of(AREA, "HTTP/2 and HTTP/1.1 give the same answers", HttpRows::versions),
+                Row.of(AREA, "HTTP/2 and HTTP/1.1 give the same responses", HttpRows::versions),
                 Row.of(AREA, "90 watches share one HTTP/2 connection", HttpRows::manyWatches),
                 Row.of(AREA, "a watch works over HTTP/1.1", HttpRows::plainWatch),
                 Row.of(AREA, "health and version are open", HttpRows::health),

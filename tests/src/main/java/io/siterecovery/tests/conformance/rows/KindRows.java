@@ -23,30 +23,30 @@ public final class KindRows {
         return List.of(
                 Row.of(AREA, "wrong types in built-in kinds are refused", KindRows::wrongTypes),
                 Row.of(AREA, "Namespace: label, phase, finalizer", KindRows::namespaces),
-                Row.of(AREA, "Node: status apart, taints checked", KindRows::nodes),
+                Row.of(AREA, "Node: status subresource, taints checked", KindRows::nodes),
                 Row.of(AREA, "Pod: defaults, immutable spec, fields to select by", KindRows::pods),
                 Row.of(AREA, "Pod: bound once, through pods/binding", BindingRows::once),
                 Row.of(
                         AREA,
-                        "PersistentVolumeClaim: needs, binding, immutability",
+                        "PersistentVolumeClaim: required fields, binding, immutability",
                         KindRows::claims),
-                Row.of(AREA, "PersistentVolume: needs, source for good", KindRows::volumes),
-                Row.of(AREA, "StorageClass: defaults, parameters for good", KindRows::classes),
                 Row.of(
                         AREA,
-                        "VolumeAttachment: status apart, spec for good",
+                        "PersistentVolume: required fields, immutable source",
+                        KindRows::volumes),
+                Row.of(AREA, "StorageClass: defaults, immutable parameters", KindRows::classes),
+                Row.of(
+                        AREA,
+                        "VolumeAttachment: status subresource, immutable spec",
                         KindRows::attachments),
-                Row.of(AREA, "Secret: stringData, base64, type for good", KindRows::secrets),
+                Row.of(AREA, "Secret: stringData, base64, immutable type", KindRows::secrets),
                 Row.of(AREA, "ConfigMap: immutable", KindRows::maps),
                 Row.of(AREA, "Lease", KindRows::leases),
                 Row.of(
                         AREA,
                         "Event: both APIs over the same, its object's namespace",
                         KindRows::events),
-                Row.of(
-                        AREA,
-                        "KubeVirt and snapshot kinds through definitions",
-                        KindRows::kubevirt));
+                Row.of(AREA, "KubeVirt and snapshot kinds through CRDs", KindRows::kubevirt));
     }
 
     private static void wrongTypes(Target t) throws Exception {

@@ -26,12 +26,9 @@ public final class SchemaRows {
     /** In the order of the table. */
     public static List<Row> rows() {
         return List.of(
-                Row.of(
-                        AREA,
-                        "a definition becomes Established and is served",
-                        SchemaRows::established),
+                Row.of(AREA, "a CRD becomes Established and is served", SchemaRows::established),
                 Row.of(AREA, "types, required, enum, pattern, limits", SchemaRows::limits),
-                Row.of(AREA, "the same, in the words of today", SchemaRows::words)
+                Row.of(AREA, "the same, with current messages", SchemaRows::words)
                         .since(WORDS_OF_TODAY),
                 Row.of(AREA, "defaults, pruning, unknown fields, nullable", SchemaRows::shaping),
                 Row.of(AREA, "int-or-string", SchemaRows::intOrString),

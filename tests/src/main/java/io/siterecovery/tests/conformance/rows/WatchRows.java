@@ -35,22 +35,31 @@ public final class WatchRows {
     /** In the order of the table. */
     public static List<Row> rows() {
         return List.of(
-                Row.of(AREA, "nothing lost or doubled under 8 writers", WatchRows::eightWriters),
+                Row.of(
+                        AREA,
+                        "no event is lost or duplicated with 8 writers",
+                        WatchRows::eightWriters),
                 Row.of(
                         AREA,
                         "no update lost when 8 writers change one object",
                         WatchRows::oneObject),
-                Row.of(AREA, "starts with what is there, goes on with changes", WatchRows::present),
+                Row.of(
+                        AREA,
+                        "starts with existing objects and continues with changes",
+                        WatchRows::present),
                 Row.of(AREA, "starts after a resourceVersion", WatchRows::afterVersion),
                 Row.of(AREA, "objects enter and leave a label selection", WatchRows::selection),
                 Row.of(AREA, "one object by field selector", WatchRows::byName),
                 Row.of(AREA, "an impossible version is refused", WatchRows::badVersions),
                 Row.of(AREA, "410 when the version is too old", WatchRows::tooOld),
-                Row.of(AREA, "ends when its time is up", WatchRows::timeout),
-                Row.of(AREA, "marks the end of the present for who asks", WatchRows::initialEnd)
+                Row.of(AREA, "ends at its timeout", WatchRows::timeout),
+                Row.of(
+                                AREA,
+                                "marks the end of the initial events on request",
+                                WatchRows::initialEnd)
                         .since(STREAMING_LISTS),
                 Row.of(AREA, "prints rows", WatchRows::rowsOfTables),
-                Row.of(AREA, "ends with the definition of its kind", WatchRows::definitionGone));
+                Row.of(AREA, "ends when its CRD is deleted", WatchRows::definitionGone));
     }
 
     private static void eightWriters(Target t) throws Exception {

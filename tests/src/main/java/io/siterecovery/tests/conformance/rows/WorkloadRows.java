@@ -23,9 +23,9 @@ public final class WorkloadRows {
         return List.of(
                 Row.of(
                         AREA,
-                        "Deployment, DaemonSet, StatefulSet: a selector that fits, for good",
+                        "Deployment, DaemonSet, StatefulSet: a matching, immutable selector",
                         WorkloadRows::selecting),
-                Row.of(AREA, "Job: restart policy, template for good", WorkloadRows::jobs),
+                Row.of(AREA, "Job: restart policy, immutable template", WorkloadRows::jobs),
                 Row.of(AREA, "CronJob: schedule and template", WorkloadRows::cronJobs)
                         .since(DISRUPTION_V1),
                 Row.of(AREA, "PodDisruptionBudget: one limit", WorkloadRows::budgets)

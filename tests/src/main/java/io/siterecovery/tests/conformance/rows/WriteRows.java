@@ -25,8 +25,8 @@ public final class WriteRows {
     public static List<Row> rows() {
         return List.of(
                 Row.of(AREA, "versions grow, and stay when nothing changes", WriteRows::growing),
-                Row.of(AREA, "409 for what exists and what is old", WriteRows::conflicts),
-                Row.of(AREA, "404 for what is not there", WriteRows::absent),
+                Row.of(AREA, "409 for an existing object or a stale version", WriteRows::conflicts),
+                Row.of(AREA, "404 for a missing object", WriteRows::absent),
                 Row.of(AREA, "names and labels are checked", WriteRows::names),
                 Row.of(AREA, "the body must be the object of the path", WriteRows::wrongBody),
                 Row.of(AREA, "generateName", WriteRows::generatedNames),
