@@ -9,9 +9,7 @@ import org.junit.platform.suite.api.Suite;
 
 /** All other end-to-end tests, in one process, so that they share one world. */
 @Suite
-@ConfigurationParameter(
-        key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME,
-        value = "io.siterecovery.tests.failover.SharedWorldsLast")
+@ConfigurationParameter(key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, value = EndToEndOrder.NAME)
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(".*E2E")
 @ExcludeClassNamePatterns({AllTroublesE2E.TROUBLES, ".*\\.All[A-Z]\\w+"})

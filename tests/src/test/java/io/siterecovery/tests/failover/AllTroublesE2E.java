@@ -11,9 +11,7 @@ import org.junit.platform.suite.api.Suite;
  * them is in the first tier, where this suite is empty.
  */
 @Suite(failIfNoTests = false)
-@ConfigurationParameter(
-        key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME,
-        value = "io.siterecovery.tests.failover.SharedWorldsLast")
+@ConfigurationParameter(key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, value = EndToEndOrder.NAME)
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(AllTroublesE2E.TROUBLES)
 class AllTroublesE2E {

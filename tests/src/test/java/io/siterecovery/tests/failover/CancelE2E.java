@@ -9,22 +9,26 @@ import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static io.siterecovery.tests.failover.FailoverWorld.refusal;
 import static io.siterecovery.tests.failover.FailoverWorld.whileHanging;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Dry runs, and orders that are cancelled or deleted while they run. */
-@ExtendWith(FailoverWorld.Shared.class)
 @Tag("essential")
 class CancelE2E {
 
     private static final String NAMESPACE = "default";
     private static final String GROUP = "database";
     private static final String VM = "vm-database";
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart().requiring(vmsFor(NAMESPACE, GROUP, VM));
 
     private final FailoverWorld in;
 

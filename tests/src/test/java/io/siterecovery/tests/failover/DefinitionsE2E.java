@@ -16,23 +16,18 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
-import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Definitions that a failover needs are copied to the other site in advance, and kept up to date.
  */
 @Order(1)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lengthy")
 class DefinitionsE2E {
 
@@ -62,19 +57,12 @@ class DefinitionsE2E {
             spec: {policyName: no-such-hosts, validationActions: [Deny]}
             """;
 
-    private FailoverWorld in;
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(5, 2);
 
-    @BeforeAll
-    void start() {
-        in =
-                new FailoverWorld(
-                        (folder, home, _, _) ->
-                                EmbeddedWorld.withGroups(folder, home, Optional.empty(), 5, 2));
-    }
+    private final FailoverWorld in;
 
-    @AfterAll
-    void stop() {
-        in.close();
+    DefinitionsE2E(FailoverWorld in) {
+        this.in = in;
     }
 
     @Test

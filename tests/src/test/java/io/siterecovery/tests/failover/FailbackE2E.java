@@ -8,6 +8,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static io.siterecovery.tests.failover.FailoverWorld.refusal;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,10 +16,9 @@ import io.siterecovery.sandbox.players.DrbdWorld;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Failbacks: a group returns only after its old site has all newer data. */
-@ExtendWith(FailoverWorld.Shared.class)
 @Tag("essential")
 class FailbackE2E {
 
@@ -27,6 +27,10 @@ class FailbackE2E {
     private static final String VM = "database-primary";
     private static final String HERE = "cluster1-node3";
     private static final String THERE = "cluster2-node3";
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart().requiring(vmsFor(NAMESPACE, GROUP, VM));
 
     private final FailoverWorld in;
     private final DrbdWorld drbd;

@@ -12,16 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
-import org.junit.jupiter.api.extension.ParameterContext;
-import org.junit.jupiter.api.extension.ParameterResolver;
 
-/**
- * The quickstart's world, one for all end-to-end tests of a run. Each test has groups of its own.
- */
+/** A running sandbox with kubectl for each cluster. Tests share one through {@link Worlds}. */
 final class FailoverWorld implements AutoCloseable {
 
     /** A deadline for failures only, so it suits the slowest machine. */
@@ -45,64 +37,6 @@ final class FailoverWorld implements AutoCloseable {
     final Kubectl primary;
     final Kubectl dr;
     final Kubectl quorum;
-
-    /** Starts the world for the first test that needs it, and checks it after each test. */
-    static final class Shared implements ParameterResolver, AfterEachCallback {
-
-        @Override
-        public boolean supportsParameter(ParameterContext parameter, ExtensionContext test) {
-            return parameter.getParameter().getType() == FailoverWorld.class;
-        }
-
-        @Override
-        public FailoverWorld resolveParameter(ParameterContext parameter, ExtensionContext test) {
-            return world(test);
-        }
-
-        /** Checks that no VM has run, and no disk was open, on two sites at once. */
-        @Override
-        public void afterEach(ExtensionContext test) {
-            FailoverWorld in = world(test);
-            EmbeddedWorld world = in.world;
-            assertThat(
-                            VmHistories.onBothSites(
-                                    world.apiServer("cluster1"), world.apiServer("cluster2")))
-                    .isEmpty();
-            assertThat(world.drbd().doubleUses()).isEmpty();
-            in.assertThatNothingWasRefused();
-        }
-
-        private static FailoverWorld world(ExtensionContext test) {
-            return test.getRoot()
-                    .getStore(Namespace.create(FailoverWorld.class))
-                    .computeIfAbsent(
-                            FailoverWorld.class,
-                            _ -> new FailoverWorld(EmbeddedWorld::start),
-                            FailoverWorld.class);
-        }
-    }
-
-    /**
-     * Starts the shared world with two groups and leaves it idle. Tests of the idle state need this
-     * time, and other tests use worlds of their own meanwhile.
-     */
-    static final class Idle implements BeforeAllCallback {
-
-        @Override
-        public void beforeAll(ExtensionContext test) {
-            Kubectl primary = Shared.world(test).primary;
-            test.getRoot()
-                    .getStore(Namespace.create(Idle.class))
-                    .computeIfAbsent(Idle.class, _ -> protect(primary));
-        }
-
-        /** Applies the group once, because a second apply would be a write, too. */
-        private static boolean protect(Kubectl primary) {
-            primary.apply(group(ALIAS, "production", "web-tier", "web-vm-1", "web-vm-2"));
-            primary.apply(group(CANONICAL, "staging", "web-tier", "web-vm-1", "web-vm-2"));
-            return true;
-        }
-    }
 
     /** Creates a world. */
     interface Making {
@@ -130,6 +64,19 @@ final class FailoverWorld implements AutoCloseable {
         } finally {
             world.close();
         }
+    }
+
+    /** No VM has run and no disk was open at both sites, and the control plane is running. */
+    void assertInvariants() {
+        assertThat(
+                        VmHistories.onBothSites(
+                                world.apiServer("cluster1"), world.apiServer("cluster2")))
+                .isEmpty();
+        assertThat(world.drbd().doubleUses()).isEmpty();
+        assertThatNothingWasRefused();
+        await("the control plane runs after the test")
+                .atMost(TIMEOUT)
+                .until(() -> ControlPlaneProbe.runs(world.controlPlane()));
     }
 
     /** Checks that no process lacked a right: the roles of deploy/ are sufficient. */

@@ -6,18 +6,13 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The control plane does not use its own rights for what a user names in another namespace. */
 @Order(1)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForeignReferencesE2E {
 
     private static final String NETWORK =
@@ -54,19 +49,12 @@ class ForeignReferencesE2E {
                   volumes: [{name: root, persistentVolumeClaim: {claimName: pasted}}]
             """;
 
-    private FailoverWorld in;
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(2, 1);
 
-    @BeforeAll
-    void start() {
-        in =
-                new FailoverWorld(
-                        (folder, home, _, _) ->
-                                EmbeddedWorld.withGroups(folder, home, Optional.empty(), 2, 1));
-    }
+    private final FailoverWorld in;
 
-    @AfterAll
-    void stop() {
-        in.close();
+    ForeignReferencesE2E(FailoverWorld in) {
+        this.in = in;
     }
 
     @Test

@@ -6,14 +6,14 @@ import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A tool starts VMs on the source before, during and after the move. */
-@ExtendWith(FailoverWorld.Shared.class)
 class HostileToolE2E {
 
     private static final String MIGRATION =
@@ -23,6 +23,14 @@ class HostileToolE2E {
             metadata: {name: away, namespace: production}
             spec: {vmiName: app-server-1, sendTo: {migrationID: a, connectURL: "cluster9:443"}}
             """;
+
+    /** The test deletes the admission policy that fences all groups. */
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart()
+                    .spoiling()
+                    .requiring(
+                            vmsFor("production", "production-app", "app-server-1", "app-server-2"));
 
     private final FailoverWorld in;
 

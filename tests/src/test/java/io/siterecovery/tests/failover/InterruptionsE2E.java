@@ -7,6 +7,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.last;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -14,18 +15,21 @@ import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The control plane, Kafka or an API server stops during a failover, and returns. */
-@ExtendWith(FailoverWorld.Shared.class)
 class InterruptionsE2E {
 
     private static final String NAMESPACE = "dr-system";
     private static final String GROUP = "production-protection-group";
     private static final Duration SHORT = Duration.ofSeconds(4);
     private static final Duration LONG = Duration.ofSeconds(20);
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart().requiring(vmsFor(NAMESPACE, GROUP, "prod-vm-1", "prod-vm-2"));
 
     private final FailoverWorld in;
 

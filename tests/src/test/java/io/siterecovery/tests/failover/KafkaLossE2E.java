@@ -13,27 +13,27 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka loses the users of the tenant-manager, or all data. */
-@Order(1)
 @Tag("full")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(OnboardedWorld.Shared.class)
 class KafkaLossE2E {
 
-    private OnboardedWorld onboarded;
-    private FailoverWorld in;
+    @RegisterExtension static final SharedWorld<OnboardedWorld> WORLD = Worlds.onboarded();
 
-    @BeforeAll
-    void start(OnboardedWorld shared) {
+    private final OnboardedWorld onboarded;
+    private final FailoverWorld in;
+
+    KafkaLossE2E(OnboardedWorld shared) {
         onboarded = shared;
         in = shared.in;
+    }
+
+    @BeforeEach
+    void there_is_a_group() {
         onboarded.protectGroup();
     }
 

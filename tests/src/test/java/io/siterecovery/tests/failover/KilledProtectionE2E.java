@@ -13,20 +13,20 @@ import static io.siterecovery.tests.failover.ProtectedVms.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.siterecovery.tests.failover.FailoverWorld.Shared;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Long-running faults while the DRBD Operator replicates VMs. Their guests never lose a write. */
-@ExtendWith(Shared.class)
 @Tag("full")
 class KilledProtectionE2E {
 
     private static final int MANY = 50;
+
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
     private final FailoverWorld in;
 

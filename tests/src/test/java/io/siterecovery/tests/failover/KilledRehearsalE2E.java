@@ -5,6 +5,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.last;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills the control plane or LINSTOR's controller at a chosen call of a test failover. Production
  * must take writes again soon, and no copy may reach it.
  */
-@ExtendWith(FailoverWorld.Shared.class)
 class KilledRehearsalE2E {
 
     /**
@@ -81,6 +81,10 @@ class KilledRehearsalE2E {
             return now == stage && asked.matches(call);
         }
     }
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart().requiring(vmsFor("default", "web-tier", "vm-web-server"));
 
     private final FailoverWorld in;
     private final LinstorRest linstor;
@@ -223,8 +227,8 @@ class KilledRehearsalE2E {
                 .until(
                         () ->
                                 process.pid() != pid
-                                        && TakeoverE2E.runs(process)
-                                        && TakeoverE2E.isReady(process));
+                                        && ControlPlaneProbe.runs(process)
+                                        && ControlPlaneProbe.isReady(process));
         long back = System.nanoTime();
         String phase = isOver();
         assertThatProductionIsUnharmed(what + ", control plane", back);

@@ -13,10 +13,9 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Crashes, pending start requests and instance types, as KubeVirt handles them. */
-@ExtendWith(FailoverWorld.Shared.class)
 class KubeVirtE2E {
 
     private static final String NAMESPACE = "default";
@@ -63,6 +62,8 @@ class KubeVirtE2E {
             metadata: {name: quota}
             spec: {policyName: quota, validationActions: [Deny]}
             """;
+
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
     private final FailoverWorld in;
 

@@ -17,10 +17,9 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** VMs with unusual disks, devices and settings. */
-@ExtendWith(FailoverWorld.Shared.class)
 @Tag("essential")
 class MachinesE2E {
 
@@ -90,6 +89,8 @@ class MachinesE2E {
             """;
 
     private static final String ROOT = "{name: root, persistentVolumeClaim: {claimName: NAME}}";
+
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
     private final FailoverWorld in;
 

@@ -15,10 +15,9 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Names up to the length limits of Kubernetes and of our schemas. */
-@ExtendWith(FailoverWorld.Shared.class)
 @Tag("essential")
 class NamesE2E {
 
@@ -68,6 +67,8 @@ class NamesE2E {
                       persistentVolumeClaim: {claimName: %2$s}
             """
                     .formatted(VM, CLAIM, VOLUME);
+
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
     private final FailoverWorld in;
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.quickstart.ServiceProcess;
 import io.siterecovery.tests.failover.OnboardingApi.Answer;
 import java.io.IOException;
@@ -18,31 +19,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Deployments that are ordered, changed and removed while others continue. */
-@Order(2)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith(OnboardedWorld.Shared.class)
 class OnboardedDeploymentsE2E {
 
     private static final String HAS = "jsonpath={.status.namespaces}";
 
-    private OnboardedWorld onboarded;
-    private FailoverWorld in;
-    private OnboardingApi api;
+    @RegisterExtension static final SharedWorld<OnboardedWorld> WORLD = Worlds.onboarded();
 
-    @BeforeAll
-    void start(OnboardedWorld shared) {
+    private final OnboardedWorld onboarded;
+    private final FailoverWorld in;
+    private final OnboardingApi api;
+
+    OnboardedDeploymentsE2E(OnboardedWorld shared) {
         onboarded = shared;
         in = shared.in;
         api = shared.api;
@@ -68,7 +65,7 @@ class OnboardedDeploymentsE2E {
         String order = onboarded.order("third");
         assertThat(api.post("/deployments", order, "Idempotency-Key", "k1").code()).isEqualTo(202);
         for (int kill = 0; kill < kills; kill++) {
-            killTenantManager(kill);
+            killTenantManager(() -> api.get("/deployments/third").at("/phase").equals("Active"));
         }
         api.untilPhase("third", "Active");
         assertThat(api.post("/deployments", order, "Idempotency-Key", "k1").code()).isEqualTo(202);
@@ -81,7 +78,7 @@ class OnboardedDeploymentsE2E {
 
         assertThat(api.call("DELETE", "/deployments/third", null).code()).isEqualTo(202);
         for (int kill = 0; kill < kills; kill++) {
-            killTenantManager(kill);
+            killTenantManager(() -> api.get("/deployments/third").code() == 404);
         }
         api.until("/deployments/third", 404);
         await().atMost(TIMEOUT)
@@ -277,11 +274,19 @@ class OnboardedDeploymentsE2E {
                 OnboardedWorld.decoded(login.path("password").asText()));
     }
 
-    private void killTenantManager(int steps) {
+    /**
+     * Kills it after the next write to the quorum cluster, so that each kill interrupts another
+     * step.
+     */
+    private void killTenantManager(BooleanSupplier finished) {
         long pid = in.world.tenantManager().pid();
-        // Kills the process after a random number of log lines, so that each kill meets another
-        // step.
-        await().pollDelay(20L + 60L * steps, TimeUnit.MILLISECONDS).until(() -> true);
+        KubernetesApiServer quorum = in.world.apiServer("cluster3");
+        long since = System.nanoTime();
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                quorum.history().getLast().nanoTime() > since
+                                        || finished.getAsBoolean());
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         await().atMost(TIMEOUT).until(() -> in.world.tenantManager().pid() != pid);
         await().atMost(TIMEOUT).until(() -> api.get("/deployments").code() == 200);

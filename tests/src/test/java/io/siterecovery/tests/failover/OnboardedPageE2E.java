@@ -10,20 +10,20 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The web page with the real onboarding API. {@link SiteManagerE2E} uses a stand-in. */
-@Order(1)
-@ExtendWith(OnboardedWorld.Shared.class)
 @Tag("lengthy")
 class OnboardedPageE2E {
 
     private static final String GROUP = "production/group-1";
 
     private static final int GROUPS = 12;
+
+    /** The console shows the groups of all deployments. */
+    @RegisterExtension static final SharedWorld<OnboardedWorld> WORLD = Worlds.onboarded().unused();
 
     @Test
     void each_role_sees_and_moves_on_the_web_page_what_it_may_and_no_more(OnboardedWorld onboarded)

@@ -14,16 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
-import org.junit.jupiter.api.extension.ParameterContext;
-import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A world whose deployments are ordered through the onboarding API, with an account for each role.
- * All classes of a run share it. {@link OnboardingE2E} is the last of them, and closes it.
+ * A world whose deployments are created through the onboarding API, with an account for each role.
  */
 final class OnboardedWorld implements AutoCloseable {
 
@@ -34,25 +28,6 @@ final class OnboardedWorld implements AutoCloseable {
 
     /** Tokens by role; empty for a caller without a role. */
     final Map<String, String> tokens = new LinkedHashMap<>();
-
-    private final AtomicBoolean closed = new AtomicBoolean();
-
-    /** Starts the world for the first class that needs it. */
-    static final class Shared implements ParameterResolver {
-
-        @Override
-        public boolean supportsParameter(ParameterContext parameter, ExtensionContext test) {
-            return parameter.getParameter().getType() == OnboardedWorld.class;
-        }
-
-        @Override
-        public OnboardedWorld resolveParameter(ParameterContext parameter, ExtensionContext test) {
-            return test.getRoot()
-                    .getStore(Namespace.create(OnboardedWorld.class))
-                    .computeIfAbsent(
-                            OnboardedWorld.class, _ -> new OnboardedWorld(1), OnboardedWorld.class);
-        }
-    }
 
     /**
      * @param groups for which there are machines {@code group-<n>-vm-1}
@@ -73,9 +48,7 @@ final class OnboardedWorld implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!closed.getAndSet(true)) {
-            in.close();
-        }
+        in.close();
     }
 
     private String adminToken() {

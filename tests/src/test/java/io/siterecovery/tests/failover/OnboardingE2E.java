@@ -21,25 +21,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * The onboarding API as each role sees it, until the removal of a deployment. Runs last in its
- * world and closes it.
- */
-@Order(3)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ExtendWith({FailoverWorld.Idle.class, OnboardedWorld.Shared.class})
+/** The onboarding API as each role sees it, until the removal of a deployment. */
+@ExtendWith(IdleE2E.HeadStart.class)
+@Stepwise
 class OnboardingE2E {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -47,6 +39,9 @@ class OnboardingE2E {
 
     /** An unknown token. */
     private static final String MARKER = "marker-of-an-unknown-token";
+
+    @RegisterExtension
+    static final SharedWorld<OnboardedWorld> WORLD = Worlds.onboarded().spoiling();
 
     private OnboardedWorld onboarded;
     private FailoverWorld in;
@@ -57,11 +52,6 @@ class OnboardingE2E {
         onboarded = shared;
         in = shared.in;
         api = shared.api;
-    }
-
-    @AfterAll
-    void stop() {
-        onboarded.close();
     }
 
     @Test

@@ -32,11 +32,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * of the paused instance may take effect when it continues.
  */
 @Tag("full")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PausedInstanceE2E {
 
     private static final String NAMESPACE = "production";
@@ -64,17 +62,21 @@ class PausedInstanceE2E {
     private static final List<String> NODES =
             List.of("cluster2-node1", "cluster2-node2", "cluster2-node3");
 
-    private FailoverWorld in;
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.ofClass(() -> new FailoverWorld(EmbeddedWorld::start));
 
-    @BeforeAll
-    void start() {
-        in = new FailoverWorld(EmbeddedWorld::start);
-        protect(in);
+    private final FailoverWorld in;
+
+    PausedInstanceE2E(FailoverWorld in) {
+        this.in = in;
     }
 
-    @AfterAll
-    void stop() {
-        in.close();
+    @BeforeEach
+    void there_is_a_group() {
+        if (in.primary.field("pg", GROUP, NAMESPACE, "{.metadata.name}").isEmpty()) {
+            protect(in);
+        }
     }
 
     @ParameterizedTest
@@ -271,7 +273,8 @@ class PausedInstanceE2E {
         try (ServiceProcess other = second.get()) {
             help.run();
             last(STANDS_STILL);
-            await().atMost(TIMEOUT).until(() -> TakeoverE2E.isReady(other) && hasEnded(in, move));
+            await().atMost(TIMEOUT)
+                    .until(() -> ControlPlaneProbe.isReady(other) && hasEnded(in, move));
             last(WATCHED);
             List<KubernetesApiServer> servers = servers(in);
             List<Integer> before = servers.stream().map(s -> s.history().size()).toList();
@@ -293,8 +296,8 @@ class PausedInstanceE2E {
                 .until(
                         () ->
                                 first.pid() != sleeper
-                                        && TakeoverE2E.runs(first)
-                                        && TakeoverE2E.isReady(first));
+                                        && ControlPlaneProbe.runs(first)
+                                        && ControlPlaneProbe.isReady(first));
     }
 
     private static boolean hasEnded(FailoverWorld in, Move move) {

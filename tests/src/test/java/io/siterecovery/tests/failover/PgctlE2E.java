@@ -1,6 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,14 +10,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Manages a group with pgctl, and compares what it prints with the clusters. */
-@ExtendWith(FailoverWorld.Shared.class)
 class PgctlE2E {
 
     private static final String NAMESPACE = "dr-system";
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart()
+                    .requiring(vmsFor(NAMESPACE, "production-pg", "prod-vm-1", "prod-vm-2"));
 
     private final FailoverWorld in;
     private final PgctlPrompt pgctl;

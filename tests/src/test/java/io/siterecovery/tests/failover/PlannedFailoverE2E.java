@@ -8,6 +8,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.hubGroup;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,21 +26,28 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Planned failovers from end to end, ordered with the real kubectl on each cluster that accepts
  * orders.
  */
-@ExtendWith(FailoverWorld.Shared.class)
 @Tag("essential")
 class PlannedFailoverE2E {
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart()
+                    .requiring(vmsFor("production", "web-tier", "web-vm-1", "web-vm-2"))
+                    .requiring(vmsFor("staging", "web-tier", "web-vm-1", "web-vm-2"))
+                    .requiring(vmsFor("production", "hub-group", "group-1-vm-1", "group-1-vm-2"));
 
     private final FailoverWorld in;
 
@@ -255,8 +263,15 @@ class PlannedFailoverE2E {
                 .isNotEmpty()
                 .allMatch(
                         l ->
-                                l.contains("\"tenant\":\"prod\"")
-                                        != l.contains("\"tenant\":\"staging\""));
+                                Stream.of("prod", "staging", "operator")
+                                                .filter(
+                                                        tenant ->
+                                                                l.contains(
+                                                                        "\"tenant\":\""
+                                                                                + tenant
+                                                                                + "\""))
+                                                .count()
+                                        == 1);
         assertThat(lines)
                 .filteredOn(l -> l.contains("\"tenant\":\"staging\""))
                 .noneMatch(l -> l.contains("production"));

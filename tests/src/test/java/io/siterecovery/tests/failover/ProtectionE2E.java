@@ -13,13 +13,11 @@ import static io.siterecovery.tests.failover.ProtectedVms.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.sandbox.quickstart.ProtectionManifests;
-import io.siterecovery.tests.failover.FailoverWorld.Shared;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM on ordinary disks is replicated by the DRBD Operator. Its guest never loses a write. */
-@ExtendWith(Shared.class)
 class ProtectionE2E {
 
     private static final String[] STEPS = {
@@ -45,6 +43,8 @@ class ProtectionE2E {
                 name: ledger
               snapshotClassName: linstor-csi-snapshot-class
             """;
+
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
     @Test
     void no_write_is_lost_although_the_control_plane_dies_while_a_vm_is_stopped(FailoverWorld in) {

@@ -20,20 +20,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Copies of Services, routes and policies on Kubernetes' own API servers, which allocate, default
  * and validate what the embedded one does not. The control plane has only the shipped roles at the
  * sites. Each test goes on from the last.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Stepwise
 @Tag("lengthy")
 class RealServicesIT {
 

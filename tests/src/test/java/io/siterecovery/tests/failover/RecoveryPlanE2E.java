@@ -4,7 +4,6 @@ import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
 import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
@@ -23,21 +22,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A service of three groups is recovered by a plan, with kubectl. Each test goes on from the last.
  * The hooks are the shipped examples, which really run and call a server of this test.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Stepwise
 class RecoveryPlanE2E {
 
     private static final String VMS = "production";
@@ -82,16 +75,10 @@ class RecoveryPlanE2E {
                             EmbeddedWorld.withGroups(folder, home, Optional.empty(), 2, 1));
     private final PlanRuns runs = new PlanRuns(in.quorum);
     private final HookServer server = new HookServer();
-    private boolean failed;
     private boolean primaryIsOff;
 
-    @RegisterExtension
-    final AfterEachCallback notesFailure =
-            test -> failed |= test.getExecutionException().isPresent();
-
     @BeforeEach
-    void the_earlier_tests_passed() {
-        assumeFalse(failed);
+    void no_hook_has_been_called() {
         server.calls.clear();
     }
 

@@ -9,19 +9,25 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.refusal;
 import static io.siterecovery.tests.failover.FailoverWorld.whileHanging;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Invalid orders and groups: each is refused with a reason, and changes nothing. */
-@ExtendWith(FailoverWorld.Shared.class)
 @Tag("essential")
 class RefusalsE2E {
 
     private static final String NAMESPACE = "default";
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart()
+                    .requiring(vmsFor(NAMESPACE, "checkout", "prod-vm-1", "prod-vm-2"))
+                    .requiring(vmsFor(NAMESPACE, "web", "vm-web-server"));
 
     private final FailoverWorld in;
 

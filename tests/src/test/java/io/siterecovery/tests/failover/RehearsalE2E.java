@@ -6,6 +6,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,12 +20,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Test failovers, as the product documents print them. */
-@ExtendWith(FailoverWorld.Shared.class)
 class RehearsalE2E {
 
     private static final String PRINTED =
@@ -47,6 +47,10 @@ class RehearsalE2E {
             """;
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart().requiring(vmsFor("default", "web-tier", "vm-web-server"));
 
     private final FailoverWorld in;
 
@@ -195,11 +199,14 @@ class RehearsalE2E {
     @Test
     void a_schedule_has_the_group_tested_by_itself() {
         schedule("{\"cron\": \"* * * * *\", \"keep\": 1}");
+        // The condition alone could be the result of an earlier test.
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> in.quorum.ok("get", "tfo", "-n", "dr-prod", "-o", "name"),
+                        tests -> tests.contains("default.web-tier-"));
         in.primary.ok("wait", "--for=condition=Tested", "pg/web-tier", "--timeout=180s");
         schedule("null");
         assertThat(in.primary.ok("get", "pg", "web-tier", "-o", "wide")).contains("TESTED");
-        String tests = in.quorum.ok("get", "tfo", "-n", "dr-prod", "-o", "name").strip();
-        assertThat(tests).contains("default.web-tier-");
         in.quorum.ok("delete", "tfo", "--all", "-n", "dr-prod", "--timeout=120s");
         assertThat(in.world.linstor().leftovers()).isEmpty();
     }

@@ -6,6 +6,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,13 +24,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The control plane takes over the objects and topics of the last release, in the middle of a
  * failover.
  */
-@ExtendWith(FailoverWorld.Shared.class)
 class ReleasedWorldE2E {
 
     private static final Path RECORDED = Path.of("src/test/resources/released/world");
@@ -49,19 +49,19 @@ class ReleasedWorldE2E {
     private static final List<String> ALL_VMS =
             Stream.concat(VMS.stream(), IN_PLAN.stream()).toList();
 
-    private final FailoverWorld in;
-
-    ReleasedWorldE2E(FailoverWorld in) {
-        this.in = in;
-    }
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart()
+                    .requiring(vmsFor(NAMESPACE, "moved", "group-1-vm-1", "group-1-vm-2"))
+                    .requiring(vmsFor(NAMESPACE, "steady", "database-primary"))
+                    .requiring(vmsFor(NAMESPACE, "moving", "app-server-1", "app-server-2"));
 
     @Test
     void is_taken_over_as_it_is() throws IOException {
         // All recordings have the same names, so this one needs a world of its own.
         try (var own = new FailoverWorld(EmbeddedWorld::start)) {
-            ReleasedWorldE2E released = new ReleasedWorldE2E(own);
-            released.takesOver(RECORDED, ALL_VMS);
-            released.finishesTheRun();
+            takesOver(own, RECORDED, ALL_VMS);
+            finishesTheRun(own);
         }
     }
 
@@ -69,21 +69,20 @@ class ReleasedWorldE2E {
     @Tag("lengthy")
     void is_taken_over_from_format_8_too() throws IOException {
         try (var own = new FailoverWorld(EmbeddedWorld::start)) {
-            ReleasedWorldE2E released = new ReleasedWorldE2E(own);
-            released.takesOver(RECORDED.resolveSibling("world-format-8"), VMS);
-            released.optsIn();
+            takesOver(own, RECORDED.resolveSibling("world-format-8"), VMS);
+            optsIn(own);
         }
     }
 
     @Test
-    void is_taken_over_from_the_first_format_too() throws IOException {
-        takesOver(RECORDED.resolveSibling("world-format-1"), VMS);
+    void is_taken_over_from_the_first_format_too(FailoverWorld in) throws IOException {
+        takesOver(in, RECORDED.resolveSibling("world-format-1"), VMS);
     }
 
     /**
      * A run of format 9 goes on with its held group, and the objects get the fields of format 10.
      */
-    private void finishesTheRun() {
+    private static void finishesTheRun(FailoverWorld in) {
         PlanRuns runs = new PlanRuns(in.quorum);
         in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
         runs.bind("approver", "bob");
@@ -122,7 +121,7 @@ class ReleasedWorldE2E {
     /**
      * A group of format 8 gets the fields that format 9 added. That is no conflict with its copy.
      */
-    private void optsIn() {
+    private static void optsIn(FailoverWorld in) {
         List.of(in.primary, in.dr).forEach(site -> NetworkSetup.grant(site, "network"));
         in.primary.apply(
                 """
@@ -157,7 +156,8 @@ class ReleasedWorldE2E {
         assertThat(in.world.drbd().doubleUses()).isEmpty();
     }
 
-    private void takesOver(Path recorded, List<String> vms) throws IOException {
+    private static void takesOver(FailoverWorld in, Path recorded, List<String> vms)
+            throws IOException {
         in.world.controlPlane().kill();
         RecordedWorld.load(in, recorded, vms);
         Map<String, String> running = new LinkedHashMap<>();
@@ -165,14 +165,14 @@ class ReleasedWorldE2E {
             running.put(vm, runs(in.dr, vm));
         }
         running.put("database-primary", runs(in.primary, "database-primary"));
-        JsonNode moved = ownership("moved");
-        JsonNode steady = ownership("steady");
+        JsonNode moved = ownership(in, "moved");
+        JsonNode steady = ownership(in, "steady");
         JsonNode done = json(in.primary, "failover", "done");
 
         in.world.controlPlane().revive();
 
         completes(in.primary, NAMESPACE, "interrupted");
-        assertThat(ownership("moving").at("/spec/holder/at").asText()).isEqualTo("cluster2");
+        assertThat(ownership(in, "moving").at("/spec/holder/at").asText()).isEqualTo("cluster2");
         String[] alias = {"get", "drfo", "interrupted", "-n", NAMESPACE, "-o", STATE};
         await().atMost(FailoverWorld.TIMEOUT)
                 .until(() -> in.primary.ok(alias), "Completed"::equals);
@@ -181,9 +181,9 @@ class ReleasedWorldE2E {
         }
         healthy(in.primary, NAMESPACE, "steady");
         for (String field : List.of("holder", "epoch", "history")) {
-            assertThat(ownership("moved").path("spec").path(field))
+            assertThat(ownership(in, "moved").path("spec").path(field))
                     .isEqualTo(moved.path("spec").path(field));
-            assertThat(ownership("steady").path("spec").path(field))
+            assertThat(ownership(in, "steady").path("spec").path(field))
                     .isEqualTo(steady.path("spec").path(field));
         }
         assertThat(json(in.primary, "failover", "done").path("status"))
@@ -196,9 +196,9 @@ class ReleasedWorldE2E {
 
         in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
         completes(in.dr, NAMESPACE, "back");
-        assertThat(ownership("moved").at("/spec/epoch").asLong())
+        assertThat(ownership(in, "moved").at("/spec/epoch").asLong())
                 .isGreaterThan(moved.at("/spec/epoch").asLong());
-        assertThat(ownership("moved").at("/spec/history").size()).isEqualTo(2);
+        assertThat(ownership(in, "moved").at("/spec/history").size()).isEqualTo(2);
     }
 
     /** Waits until the VM runs. Returns the uid of its VMI. */
@@ -208,7 +208,7 @@ class ReleasedWorldE2E {
         return json(cluster, "vmi", vm).at("/metadata/uid").asText();
     }
 
-    private JsonNode ownership(String group) {
+    private static JsonNode ownership(FailoverWorld in, String group) {
         return tree(
                 in.quorum.ok("get", "own", "production." + group, "-n", "dr-prod", "-o", "json"));
     }
@@ -229,6 +229,12 @@ class ReleasedWorldE2E {
     @Test
     @EnabledIfSystemProperty(named = "released.write", matches = "true")
     void is_recorded() throws IOException {
+        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+            record(own);
+        }
+    }
+
+    private static void record(FailoverWorld in) throws IOException {
         in.primary.apply(group(CANONICAL, NAMESPACE, "moved", "group-1-vm-1", "group-1-vm-2"));
         in.primary.apply(group(CANONICAL, NAMESPACE, "steady", "database-primary"));
         in.primary.apply(group(ALIAS, NAMESPACE, "moving", "app-server-1", "app-server-2"));
@@ -240,7 +246,7 @@ class ReleasedWorldE2E {
         healthy(in.dr, NAMESPACE, "moved");
         in.primary.apply(failover(CANONICAL, NAMESPACE, "refused", "steady", "cluster9"));
         FailoverWorld.refusal(in.primary, NAMESPACE, "refused");
-        startRun();
+        startRun(in);
         in.primary.ok(
                 "annotate", "vmi", "app-server-1", "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
         in.at(
@@ -254,7 +260,7 @@ class ReleasedWorldE2E {
         in.world.controlPlane().revive();
     }
 
-    private void startRun() {
+    private static void startRun(FailoverWorld in) {
         for (String vm : IN_PLAN) {
             in.primary.apply(group(CANONICAL, NAMESPACE, vm, vm));
             healthy(in.primary, NAMESPACE, vm);

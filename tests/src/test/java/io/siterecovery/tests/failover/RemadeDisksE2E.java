@@ -15,10 +15,9 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM is created again under its old names. Failovers must move its new disk. */
-@ExtendWith(FailoverWorld.Shared.class)
 class RemadeDisksE2E {
 
     private static final String NAMESPACE = "production";
@@ -27,6 +26,8 @@ class RemadeDisksE2E {
     private static final String STATE = "persistent-state-for-" + VM;
     private static final String HERE = "cluster1-node1";
     private static final String THERE = "cluster2-node1";
+
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
     private final FailoverWorld in;
     private final DrbdWorld drbd;

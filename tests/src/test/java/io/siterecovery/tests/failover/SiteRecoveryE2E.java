@@ -4,7 +4,6 @@ import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
 import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
@@ -16,20 +15,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * With the example plan in place, a user at a terminal recovers a lost site by doing only what
  * {@code pgctl status} prints. The tests share a world, and each begins with a failback.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Stepwise
 class SiteRecoveryE2E {
 
     private static final String EXAMPLE = "../sandbox/src/main/resources/example/";
@@ -50,12 +43,7 @@ class SiteRecoveryE2E {
     private final PgctlPrompt pgctl = new PgctlPrompt(in.world);
     private final PlanRuns runs = new PlanRuns(in.quorum);
     private boolean primaryIsOff;
-    private boolean failed;
     private long began;
-
-    @RegisterExtension
-    final AfterEachCallback notesFailure =
-            test -> failed |= test.getExecutionException().isPresent();
 
     @BeforeAll
     void the_example_plan_is_in_place() {
@@ -69,7 +57,6 @@ class SiteRecoveryE2E {
 
     @BeforeEach
     void everything_runs_at_the_primary_site() {
-        assumeFalse(failed);
         if (primaryIsOff) {
             in.world.powerOn("cluster1");
             primaryIsOff = false;

@@ -8,6 +8,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static io.siterecovery.tests.failover.FailoverWorld.refusal;
+import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,10 +16,9 @@ import io.siterecovery.sandbox.players.WorkloadPlayers;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM or the replication prevents a planned failover. The status names the cause. */
-@ExtendWith(FailoverWorld.Shared.class)
 class StuckE2E {
 
     private static final String HUB = "dr-prod";
@@ -29,6 +29,10 @@ class StuckE2E {
     private static final String MAINTENANCE = "example.com/maintenance";
     private static final String IGNORE = CANONICAL + "/ignore-obstacles";
     private static final String READINESS = "{.status.conditions[?(@.type=='ReadyForFailover')]";
+
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.quickstart().requiring(vmsFor(NAMESPACE, GROUP, STUCK, OTHER));
 
     private final FailoverWorld in;
 

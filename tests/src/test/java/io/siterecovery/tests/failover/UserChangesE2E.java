@@ -8,18 +8,13 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What users create and edit at either site is neither deleted nor reverted. */
 @Order(1)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lengthy")
 class UserChangesE2E {
 
@@ -28,19 +23,12 @@ class UserChangesE2E {
     private static final String SEAL = "{.metadata.annotations.siterecovery\\.trilio\\.io/seal}";
     private static final String VALUE = "{.data.k}";
 
-    private FailoverWorld in;
+    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(2, 2);
 
-    @BeforeAll
-    void start() {
-        in =
-                new FailoverWorld(
-                        (folder, home, _, _) ->
-                                EmbeddedWorld.withGroups(folder, home, Optional.empty(), 2, 2));
-    }
+    private final FailoverWorld in;
 
-    @AfterAll
-    void stop() {
-        in.close();
+    UserChangesE2E(FailoverWorld in) {
+        this.in = in;
     }
 
     @Test

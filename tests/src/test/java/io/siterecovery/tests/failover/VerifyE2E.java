@@ -11,18 +11,15 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * {@code pgctl deployment verify} with both storage models. Every run waits a minute for its
  * group's release, so the runs of a test overlap. The world is its own, because the tests compare
  * all of its objects before and after.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class VerifyE2E {
 
     private static final String LINSTOR = "prod -n production --storage-class linstor-geo";
@@ -48,17 +45,28 @@ class VerifyE2E {
               - {apiGroups: [kubevirt.io], resources: ["*"], verbs: [get, list, create, delete]}
             """;
 
-    private final FailoverWorld in = new FailoverWorld(EmbeddedWorld::withoutQuorum);
-    private final PgctlPrompt admin = new PgctlPrompt(in.world);
-    private final PgctlPrompt tenant = new PgctlPrompt(in.world);
-    private Set<String> before = Set.of();
+    @RegisterExtension
+    static final SharedWorld<FailoverWorld> WORLD =
+            Worlds.ofClass(VerifyE2E::withTheOperatorAndATenant);
 
-    @BeforeAll
-    void addTheOperatorAndATenant() throws IOException {
-        ProtectedVms.start(in);
+    private final FailoverWorld in;
+    private final PgctlPrompt admin;
+    private final PgctlPrompt tenant;
+    private final Set<String> before;
+
+    VerifyE2E(FailoverWorld in) throws IOException {
+        this.in = in;
+        admin = new PgctlPrompt(in.world);
+        tenant = new PgctlPrompt(in.world);
         for (String cluster : List.of("cluster1", "cluster2", "cluster3")) {
             tenant.logIn(cluster, in.world.apiServer(cluster).kubeconfig("tina"));
         }
+        before = everything();
+    }
+
+    private static FailoverWorld withTheOperatorAndATenant() {
+        FailoverWorld in = new FailoverWorld(EmbeddedWorld::withoutQuorum);
+        ProtectedVms.start(in);
         in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
         bind(in.quorum, "siterecovery-tenant-admin", "dr-prod");
         for (Kubectl site : List.of(in.primary, in.dr)) {
@@ -66,7 +74,7 @@ class VerifyE2E {
             bind(site, "edit", "default");
             bind(site, "kubevirt-edit", "default");
         }
-        before = everything();
+        return in;
     }
 
     @AfterEach
@@ -77,11 +85,6 @@ class VerifyE2E {
             assertThat(site.ok("get", "configmaps", "-A", "-o", "yaml")).doesNotContain("-verify-");
         }
         assertThat(in.world.drbd().doubleUses()).isEmpty();
-    }
-
-    @AfterAll
-    void close() {
-        in.close();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.tests.clusters.EmbeddedCluster;
 import io.siterecovery.tests.clusters.RealCluster;
 import io.siterecovery.tests.clusters.TestCluster;
+import io.siterecovery.tests.failover.Stepwise;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,18 +23,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of docs/linstor.md, and then the preflight on what they installed. With {@code
  * -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Stepwise
 @Tag("lengthy")
 class LinstorIT {
 
