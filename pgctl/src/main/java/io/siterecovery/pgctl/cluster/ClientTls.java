@@ -2,17 +2,14 @@ package io.siterecovery.pgctl.cluster;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
+import io.siterecovery.common.Pem;
 import io.siterecovery.model.PemKey;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.HostnameVerifier;
@@ -22,7 +19,6 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.OkHttpClient;
@@ -61,14 +57,7 @@ final class ClientTls {
         if (config.isTrustCerts() || config.getCaCertData() == null) {
             return SSLUtils.trustManagers(config);
         }
-        KeyStore authorities = KeyStore.getInstance("JKS");
-        authorities.load(null, null);
-        for (X509Certificate authority : certificates(config.getCaCertData())) {
-            authorities.setCertificateEntry("ca-" + authorities.size(), authority);
-        }
-        TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
-        managers.init(authorities);
-        return managers.getTrustManagers();
+        return Pem.trustManagers(config.getCaCertData());
     }
 
     private static KeyManager[] keys(Config config) throws GeneralSecurityException {
@@ -76,18 +65,9 @@ final class ClientTls {
                 ? new KeyManager[0]
                 : new KeyManager[] {
                     new ClientKey(
-                            certificates(config.getClientCertData()),
+                            Pem.certificates(config.getClientCertData()),
                             PemKey.read(config.getClientKeyData()))
                 };
-    }
-
-    private static List<X509Certificate> certificates(String pem) throws GeneralSecurityException {
-        return CertificateFactory.getInstance("X.509")
-                .generateCertificates(
-                        new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)))
-                .stream()
-                .map(X509Certificate.class::cast)
-                .toList();
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.siterecovery.failover.core.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.ByteArrayInputStream;
+import io.siterecovery.common.Pem;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.Comparator;
@@ -27,9 +27,7 @@ final class Certificates {
 
     private static X509Certificate read(JsonNode secret) throws CertificateException {
         byte[] pem = Base64.getDecoder().decode(secret.at("/data/tls.crt").asText());
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(pem));
+        return Pem.leaf(new String(pem, StandardCharsets.UTF_8));
     }
 
     private Certificates() {}
