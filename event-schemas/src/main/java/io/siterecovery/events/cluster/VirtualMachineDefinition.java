@@ -48,31 +48,6 @@ public record VirtualMachineDefinition(
             @Nullable Boolean openFirmware,
             @Nullable List<String> nodes,
             @Nullable HostNeeds host,
-            @Nullable List<String> discs,
-            @Nullable Map<String, Integer> replicaAffinity,
-            @Nullable Boolean ownPreferences) {
-        this(
-                digest,
-                needs,
-                openInterfaces,
-                keepsState,
-                openFirmware,
-                nodes,
-                host,
-                discs,
-                replicaAffinity,
-                ownPreferences,
-                null);
-    }
-
-    public VirtualMachineDefinition(
-            String digest,
-            List<Need> needs,
-            List<String> openInterfaces,
-            boolean keepsState,
-            @Nullable Boolean openFirmware,
-            @Nullable List<String> nodes,
-            @Nullable HostNeeds host,
             @Nullable List<String> discs) {
         this(
                 digest,

@@ -21,6 +21,7 @@ import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.VmSelector;
@@ -253,13 +254,13 @@ public final class Selectors implements Capability {
                 .forEach(
                         vm ->
                                 members.add(
-                                        new ProtectionGroupSpec.Member(
-                                                vm,
-                                                original.site().isEmpty()
-                                                        ? group.namespace()
-                                                        : null,
-                                                null,
-                                                null)));
+                                        ProtectionGroupSpecMemberBuilder.builder()
+                                                .name(vm)
+                                                .namespace(
+                                                        original.site().isEmpty()
+                                                                ? group.namespace()
+                                                                : null)
+                                                .build()));
         if (members.equals(listed)
                 || !isInEffect
                 || policy.notSettled().isPresent()

@@ -21,6 +21,7 @@ import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunSpecBuilder;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
@@ -155,19 +156,13 @@ public final class ScheduledRuns implements Capability {
                 return Optional.empty();
             }
             return Optional.of(
-                    new RecoveryRunSpec(
-                            plan.name(),
-                            null,
-                            RecoveryRunSpec.TEST,
-                            standbySite(plan.spec(), inventory),
-                            null,
-                            "scheduled test",
-                            null,
-                            null,
-                            null,
-                            schedule.testNamespace(),
-                            null,
-                            null));
+                    RecoveryRunSpecBuilder.builder()
+                            .plan(plan.name())
+                            .type(RecoveryRunSpec.TEST)
+                            .targetCluster(standbySite(plan.spec(), inventory))
+                            .reason("scheduled test")
+                            .testNamespace(schedule.testNamespace())
+                            .build());
         }
     }
 }

@@ -123,7 +123,8 @@ final class LinstorDisks implements TestDisks {
                                 member.name(),
                                 disk.claim(),
                                 handle.get().resource(),
-                                handle.get().number()));
+                                handle.get().number(),
+                                false));
             }
         }
         return disks;

@@ -21,6 +21,7 @@ import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpec.GroupReference;
+import io.siterecovery.model.TestFailoverSpecBuilder;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.platform.Urgency;
 import java.time.Instant;
@@ -118,14 +119,14 @@ public final class ScheduledTests implements Capability {
         @Override
         public Optional<TestFailoverSpec> test(Instant due, TestSchedule schedule) {
             return Optional.of(
-                    new TestFailoverSpec(
-                            new GroupReference(ref.name(), observed.group().namespace()),
-                            schedule.testNamespace(),
-                            null,
-                            schedule.verification(),
-                            "Automatic",
-                            null,
-                            due.plus(ScheduledTestPolicy.window(schedule))));
+                    TestFailoverSpecBuilder.builder()
+                            .protectionGroupRef(
+                                    new GroupReference(ref.name(), observed.group().namespace()))
+                            .testNamespace(schedule.testNamespace())
+                            .verification(schedule.verification())
+                            .cleanupPolicy("Automatic")
+                            .startBefore(due.plus(ScheduledTestPolicy.window(schedule)))
+                            .build());
         }
     }
 }

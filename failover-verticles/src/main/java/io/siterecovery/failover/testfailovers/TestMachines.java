@@ -18,6 +18,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.model.TestFailoverStatus.Machine;
+import io.siterecovery.model.TestFailoverStatusMachineBuilder;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
@@ -283,12 +284,13 @@ final class TestMachines {
                 Stream.of(message, machine.message())
                         .filter(Objects::nonNull)
                         .collect(Collectors.joining("; "));
-        return new Machine(
-                machine.name(),
-                state.value(),
-                since,
-                seconds,
-                machine.agent(),
-                all.isEmpty() ? null : all);
+        return TestFailoverStatusMachineBuilder.builder()
+                .name(machine.name())
+                .state(state.value())
+                .since(since)
+                .seconds(seconds)
+                .agent(machine.agent())
+                .message(all.isEmpty() ? null : all)
+                .build();
     }
 }

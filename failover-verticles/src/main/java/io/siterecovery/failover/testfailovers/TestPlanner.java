@@ -14,6 +14,8 @@ import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusBuilder;
+import io.siterecovery.model.TestFailoverStatusMachineBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,20 +158,17 @@ final class TestPlanner {
     }
 
     private TestFailoverStatus status(TestContext test, ClusterId where, List<Disk> planned) {
-        return new TestFailoverStatus(
-                TestFailoverPolicy.SNAPSHOTS,
-                null,
-                disks.progressMessage(),
-                test.status().startedAt(),
-                null,
-                null,
-                where.name(),
-                new WritePause(instance, test.now(), null, null),
-                test.snapshot(),
-                planned,
-                machines(test.observed(), where),
-                test.group().toString(),
-                null);
+        return TestFailoverStatusBuilder.builder()
+                .phase(TestFailoverPolicy.SNAPSHOTS)
+                .message(disks.progressMessage())
+                .startedAt(test.status().startedAt())
+                .cluster(where.name())
+                .writePause(new WritePause(instance, test.now(), null, null))
+                .snapshot(test.snapshot())
+                .disks(planned)
+                .virtualMachines(machines(test.observed(), where))
+                .group(test.group().toString())
+                .build();
     }
 
     private static List<Machine> machines(GroupObservation observed, ClusterId where) {
@@ -182,13 +181,11 @@ final class TestPlanner {
                                     .filter(VirtualMachineInstanceFact::agentAnswers)
                                     .isPresent();
                     machines.add(
-                            new Machine(
-                                    member.name(),
-                                    MachineState.WAITING.value(),
-                                    null,
-                                    null,
-                                    agent,
-                                    null));
+                            TestFailoverStatusMachineBuilder.builder()
+                                    .name(member.name())
+                                    .state(MachineState.WAITING.value())
+                                    .agent(agent)
+                                    .build());
                 }
             }
         }

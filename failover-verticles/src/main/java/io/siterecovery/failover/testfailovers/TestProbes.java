@@ -15,7 +15,7 @@ import io.siterecovery.model.TestFailoverSpec.Probe;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.model.TestFailoverStatus.ProbeResult;
-import io.siterecovery.model.TestFailoverStatus.Report;
+import io.siterecovery.model.TestFailoverStatusReportBuilder;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesJson;
 import java.time.Duration;
@@ -48,7 +48,11 @@ final class TestProbes {
                             ? known.get()
                             : observe(test, probe, known, cluster, objects));
         }
-        return status.with(new Report(null, null, null, results, IsolationCheck.of(status)));
+        return status.with(
+                TestFailoverStatusReportBuilder.builder()
+                        .probes(results)
+                        .isolation(IsolationCheck.of(status))
+                        .build());
     }
 
     private static ProbeResult observe(

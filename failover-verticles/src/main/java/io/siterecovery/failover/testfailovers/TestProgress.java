@@ -18,6 +18,7 @@ import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusReportBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -34,7 +35,7 @@ final class TestProgress {
     private static final Logger LOG = LoggerFactory.getLogger(TestProgress.class);
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
-    private static final Report NOTHING = new Report(null, null, null, null);
+    private static final Report NOTHING = TestFailoverStatusReportBuilder.builder().build();
 
     private final Ports ports;
     private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;

@@ -70,7 +70,8 @@ final class MemberRemovalViews {
                         .filter(s -> active.filter(h -> !h.equals(s)).isPresent())
                         .findFirst();
         if (other.isEmpty()) {
-            return new MemberRemoval.Observed(observed, goneSince, List.of(), Set.of(), leaving);
+            return new MemberRemoval.Observed(
+                    observed, goneSince, List.of(), Set.of(), leaving, Set.of());
         }
         GroupId group = observed.group();
         Set<String> named =

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Instance;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.model.GroupOwnershipSpec;
+import io.siterecovery.model.GroupOwnershipSpecBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,37 +37,44 @@ public final class Ownerships {
     }
 
     public static GroupOwnershipSpec write(GroupId group, Ownership ownership) {
-        return new GroupOwnershipSpec(
-                group.namespace(),
-                group.name(),
-                switch (ownership.owner()) {
-                    case Owner.At(var at) -> new GroupOwnershipSpec.Holder(at.name(), null, null);
-                    case Owner.Moving(var from, var to) ->
-                            new GroupOwnershipSpec.Holder(
-                                    null,
-                                    new GroupOwnershipSpec.Moving(from.name(), to.name()),
-                                    null);
-                    case Owner.Unclaimed() -> new GroupOwnershipSpec.Holder(null, null, true);
-                },
-                ownership.epoch(),
-                ownership.lock().map(Lock::uid).orElse(null),
-                ownership.lock().map(Lock::failover).orElse(null),
-                ownership
-                        .instance()
-                        .map(i -> new GroupOwnershipSpec.Instance(i.id(), i.term()))
-                        .orElse(null),
-                ownership.history().isEmpty()
-                        ? null
-                        : ownership.history().stream()
-                                .map(
-                                        p ->
-                                                new GroupOwnershipSpec.Past(
-                                                        p.origin(), p.name(), p.uid()))
-                                .toList(),
-                ownership.pendingState().map(Ownerships::desiredStateValue).orElse(null),
-                ownership.notRecovered().isEmpty()
-                        ? null
-                        : ownership.notRecovered().stream().sorted().toList());
+        return GroupOwnershipSpecBuilder.builder()
+                .namespace(group.namespace())
+                .group(group.name())
+                .holder(
+                        switch (ownership.owner()) {
+                            case Owner.At(var at) ->
+                                    new GroupOwnershipSpec.Holder(at.name(), null, null);
+                            case Owner.Moving(var from, var to) ->
+                                    new GroupOwnershipSpec.Holder(
+                                            null,
+                                            new GroupOwnershipSpec.Moving(from.name(), to.name()),
+                                            null);
+                            case Owner.Unclaimed() ->
+                                    new GroupOwnershipSpec.Holder(null, null, true);
+                        })
+                .epoch(ownership.epoch())
+                .operation(ownership.lock().map(Lock::uid).orElse(null))
+                .operationName(ownership.lock().map(Lock::failover).orElse(null))
+                .instance(
+                        ownership
+                                .instance()
+                                .map(i -> new GroupOwnershipSpec.Instance(i.id(), i.term()))
+                                .orElse(null))
+                .history(
+                        ownership.history().isEmpty()
+                                ? null
+                                : ownership.history().stream()
+                                        .map(
+                                                p ->
+                                                        new GroupOwnershipSpec.Past(
+                                                                p.origin(), p.name(), p.uid()))
+                                        .toList())
+                .meant(ownership.pendingState().map(Ownerships::desiredStateValue).orElse(null))
+                .leftBehind(
+                        ownership.notRecovered().isEmpty()
+                                ? null
+                                : ownership.notRecovered().stream().sorted().toList())
+                .build();
     }
 
     private static DesiredPower parseDesiredState(String value) {

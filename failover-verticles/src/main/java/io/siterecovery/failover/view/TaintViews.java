@@ -92,7 +92,10 @@ final class TaintViews {
         return inTheWay.isEmpty()
                 ? DrbdTaints.NONE
                 : new DrbdTaints(
-                        "Tolerate".equals(tenant.zone().taintPolicy()), inTheWay, bystanders);
+                        "Tolerate".equals(tenant.zone().taintPolicy()),
+                        inTheWay,
+                        bystanders,
+                        Set.of());
     }
 
     Taints withCause(List<NodeTaint> inTheWay, ClusterId site) {

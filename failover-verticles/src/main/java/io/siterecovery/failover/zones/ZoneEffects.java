@@ -18,6 +18,7 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ResourceJson;
@@ -114,15 +115,16 @@ public final class ZoneEffects {
      */
     public Future<?> createFailover(GroupId group, StartFailover order) {
         FailoverSpec spec =
-                new FailoverSpec(
-                        group.name(),
-                        group.namespace(),
-                        order.target().name(),
-                        "emergency",
-                        false,
-                        order.reason(),
-                        false,
-                        false);
+                FailoverSpecBuilder.builder()
+                        .protectionGroup(group.name())
+                        .protectionGroupNamespace(group.namespace())
+                        .targetCluster(order.target().name())
+                        .failoverType("emergency")
+                        .force(false)
+                        .reason(order.reason())
+                        .dryRun(false)
+                        .cancel(false)
+                        .build();
         return ResourceHandle.unlessExists(
                 SignedRequests.create(
                         ports.quorum(),

@@ -84,7 +84,7 @@ class ReplicaAffinitiesTest {
                         null,
                         new VirtualMachineDefinition(
                                 "digest", List.of(), List.of(), false, null, null, null, null,
-                                NODES, null)));
+                                NODES, null, null)));
         ReplicaAffinities affinities =
                 new ReplicaAffinities(
                         SampleServices.of(

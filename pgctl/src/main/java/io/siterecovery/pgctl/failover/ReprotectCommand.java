@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.failover;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ResourceJson;
@@ -113,17 +114,12 @@ public final class ReprotectCommand implements Callable<Integer> {
         String failover =
                 location.create(
                         UserRequests.generateName(id.name(), "reprotect"),
-                        new FailoverSpec(
-                                id.name(),
-                                null,
-                                active,
-                                null,
-                                null,
-                                reason,
-                                null,
-                                null,
-                                null,
-                                new FailoverSpec.Reprotect(ids)),
+                        FailoverSpecBuilder.builder()
+                                .protectionGroup(id.name())
+                                .targetCluster(active)
+                                .reason(reason)
+                                .reprotect(new FailoverSpec.Reprotect(ids))
+                                .build(),
                         clusters.settings());
         return follow(terminal, location, failover);
     }

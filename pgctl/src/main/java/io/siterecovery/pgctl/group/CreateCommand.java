@@ -3,8 +3,8 @@ package io.siterecovery.pgctl.group;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.Condition;
-import io.siterecovery.model.ProtectionGroupSpec;
-import io.siterecovery.model.ProtectionGroupSpec.Member;
+import io.siterecovery.model.ProtectionGroupSpecBuilder;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
@@ -131,15 +131,17 @@ public final class CreateCommand implements Callable<Integer> {
         group.set(
                 "spec",
                 ResourceJson.write(
-                        new ProtectionGroupSpec(
-                                vms.stream()
-                                        .map(vm -> new Member(vm, null, null, null, null, null))
-                                        .toList(),
-                                null,
-                                null,
-                                null,
-                                null,
-                                null)));
+                        ProtectionGroupSpecBuilder.builder()
+                                .virtualMachines(
+                                        vms.stream()
+                                                .map(
+                                                        vm ->
+                                                                ProtectionGroupSpecMemberBuilder
+                                                                        .builder()
+                                                                        .name(vm)
+                                                                        .build())
+                                                .toList())
+                                .build()));
         return group;
     }
 }

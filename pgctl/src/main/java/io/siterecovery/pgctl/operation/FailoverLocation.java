@@ -2,6 +2,7 @@ package io.siterecovery.pgctl.operation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -273,16 +274,16 @@ public record FailoverLocation(
         }
 
         public FailoverSpec spec(GroupName group, boolean central) {
-            return new FailoverSpec(
-                    group.name(),
-                    central ? group.namespace() : null,
-                    target,
-                    emergency ? "emergency" : null,
-                    force ? true : null,
-                    reason,
-                    dryRun ? true : null,
-                    null,
-                    partial ? "Allow" : null);
+            return FailoverSpecBuilder.builder()
+                    .protectionGroup(group.name())
+                    .protectionGroupNamespace(central ? group.namespace() : null)
+                    .targetCluster(target)
+                    .failoverType(emergency ? "emergency" : null)
+                    .force(force ? true : null)
+                    .reason(reason)
+                    .dryRun(dryRun ? true : null)
+                    .partial(partial ? "Allow" : null)
+                    .build();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.plan;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
+import io.siterecovery.model.RecoveryDecisionSpecBuilder;
 import io.siterecovery.model.RecoveryDecisionStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.ResourceJson;
@@ -66,8 +67,14 @@ final class PlanDecision {
                                 action.toString().toLowerCase(Locale.ROOT),
                                 UUID.randomUUID());
         RecoveryDecisionSpec spec =
-                new RecoveryDecisionSpec(
-                        name, run.uid(), waiting.name(), waiting.attempt(), action, reason);
+                RecoveryDecisionSpecBuilder.builder()
+                        .run(name)
+                        .runUid(run.uid())
+                        .step(waiting.name())
+                        .attempt(waiting.attempt())
+                        .action(action)
+                        .reason(reason)
+                        .build();
         UserRequests.create(
                 run.api(),
                 ResourceKind.RECOVERY_DECISION,

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.ProtectionZoneStatusSiteStatusBuilder;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
@@ -112,14 +113,15 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
                 .map(
                         site ->
                                 stale
-                                        ? new SiteStatus(
-                                                site.name(),
-                                                UNKNOWN,
-                                                overview.zones()
-                                                        .getFirst()
-                                                        .staleSince()
-                                                        .orElseThrow(),
-                                                null)
+                                        ? ProtectionZoneStatusSiteStatusBuilder.builder()
+                                                .name(site.name())
+                                                .verdict(UNKNOWN)
+                                                .since(
+                                                        overview.zones()
+                                                                .getFirst()
+                                                                .staleSince()
+                                                                .orElseThrow())
+                                                .build()
                                         : site);
     }
 

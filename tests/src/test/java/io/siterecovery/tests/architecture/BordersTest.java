@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZonedDateTime;
+import java.util.List;
 
 /** The dependency rules of docs/architecture.md. */
 @AnalyzeClasses(packages = "io.siterecovery", importOptions = WithoutTests.class)
@@ -228,4 +229,30 @@ class BordersTest {
                     .resideInAPackage("io.siterecovery..")
                     .should()
                     .callMethod(Thread.class, "sleep", long.class);
+
+    /** A call by position would have to change whenever the record gains a component. */
+    @ArchTest
+    static void records_with_a_builder_are_created_by_it(JavaClasses all) {
+        List<JavaClass> records =
+                all.stream()
+                        .filter(
+                                type ->
+                                        type.getName()
+                                                .matches("io\\.siterecovery\\.model\\.\\w+Builder"))
+                        .map(builder -> builder.getMethod("build").getRawReturnType())
+                        .toList();
+        assertThat(records).isNotEmpty();
+        assertThat(
+                        records.stream()
+                                .flatMap(type -> type.getConstructorCallsToSelf().stream())
+                                .filter(
+                                        call ->
+                                                !call.getOriginOwner()
+                                                        .equals(call.getTargetOwner()))
+                                .map(call -> call.getOriginOwner().getName()))
+                .allMatch(
+                        name ->
+                                name.matches(
+                                        "io\\.siterecovery\\.(model\\.\\w+Builder|(sandbox|simulator|tests)\\..*)"));
+    }
 }

@@ -64,6 +64,11 @@ class ReleasedSurfacesTest {
                 .isEmpty();
         // Only after the assertion above has passed, so that a break is never overwritten.
         if (Boolean.getBoolean("released.write")) {
+            if (surface == Public.JAVA) {
+                present.dropNewConstructors(surface.released());
+            } else if (surface == Public.COMMANDS) {
+                present.dropNewTestOptions(surface.released());
+            }
             Files.createDirectories(RELEASED);
             Files.writeString(surface.file(), present.write());
         }

@@ -19,6 +19,8 @@ import java.util.regex.Pattern;
 final class Surface {
 
     private static final String DEMAND = "! ";
+    private static final Pattern TEST_TOOL =
+            Pattern.compile("(bench|conformance|lab|sandbox|scenarios|simulate)\\b");
     private static final Pattern LIMIT = Pattern.compile("! at (most|least) (-?[0-9.]+)( .*)?");
 
     private static final Pattern RULE =
@@ -36,6 +38,26 @@ final class Surface {
 
     private Set<String> of(String subject) {
         return subjects.computeIfAbsent(subject, _ -> new TreeSet<>());
+    }
+
+    /** Drops the constructors of records that the last release did not promise. */
+    void dropNewConstructors(Surface released) {
+        subjects.forEach(
+                (subject, lines) -> {
+                    Set<String> promised = released.subjects.getOrDefault(subject, Set.of());
+                    if (lines.contains("record")) {
+                        lines.removeIf(line -> line.startsWith("new(") && !promised.contains(line));
+                    }
+                });
+    }
+
+    /** Drops the subcommands and options of test tools that the last release did not promise. */
+    void dropNewTestOptions(Surface released) {
+        subjects.keySet()
+                .removeIf(
+                        subject ->
+                                TEST_TOOL.matcher(subject).lookingAt()
+                                        && !released.subjects.containsKey(subject));
     }
 
     boolean isEmpty() {

@@ -67,4 +67,22 @@ class SurfaceTest {
         return Surface.breaks(
                 Surface.read(RELEASED), Surface.read(present.replaceAll("\n\n", "\n")));
     }
+
+    @Test
+    void a_release_promises_no_new_constructor_of_a_record() {
+        Surface present = Surface.read("Spec\n  int size()\n  new()\n  new(int)\n  record\n");
+
+        present.dropNewConstructors(Surface.read("Spec\n  new()\n  record\n"));
+
+        assertThat(present.write()).isEqualTo("Spec\n  int size()\n  new()\n  record\n");
+    }
+
+    @Test
+    void a_release_promises_no_new_option_of_a_test_tool() {
+        Surface present = Surface.read("pgctl --new\nsimulate --new\nsimulate --seed\n");
+
+        present.dropNewTestOptions(Surface.read("simulate --seed\n"));
+
+        assertThat(present.write()).isEqualTo("pgctl --new\nsimulate --seed\n");
+    }
 }

@@ -58,9 +58,7 @@ public record Diagnosis(
             boolean confirmed,
             Instant since,
             Instant reportedFrom,
-            List<String> healthChecks,
-            String readError,
-            Optional<Outage> outage) {
+            List<String> healthChecks) {
         this(
                 site,
                 health,
@@ -68,39 +66,10 @@ public record Diagnosis(
                 since,
                 reportedFrom,
                 healthChecks,
-                readError,
-                outage,
+                "",
+                Optional.empty(),
                 List.of(),
                 false);
-    }
-
-    public Diagnosis(
-            ClusterId site,
-            SiteHealth health,
-            boolean confirmed,
-            Instant since,
-            Instant reportedFrom,
-            List<String> healthChecks) {
-        this(site, health, confirmed, since, reportedFrom, healthChecks, "");
-    }
-
-    public Diagnosis(
-            ClusterId site,
-            SiteHealth health,
-            boolean confirmed,
-            Instant since,
-            Instant reportedFrom,
-            List<String> healthChecks,
-            String readError) {
-        this(
-                site,
-                health,
-                confirmed,
-                since,
-                reportedFrom,
-                healthChecks,
-                readError,
-                Optional.empty());
     }
 
     /**

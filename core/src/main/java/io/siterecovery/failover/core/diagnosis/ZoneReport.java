@@ -6,6 +6,8 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.ProtectionZoneStatusBuilder;
+import io.siterecovery.model.ProtectionZoneStatusSiteStatusBuilder;
 import io.siterecovery.model.ZoneConditions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,15 +47,16 @@ public final class ZoneReport {
         if (!sites.isEmpty()) {
             conditions.add(condition(sites, generation, old, now));
         }
-        return new ProtectionZoneStatus(
-                        generation,
-                        before.phase(),
-                        sites.isEmpty() ? null : sites,
-                        before.limits(),
-                        conditions.isEmpty() ? null : conditions,
-                        before.namespaces(),
-                        sites.isEmpty() ? null : verdicts(sites))
-                .risking(before.dataAtRisk());
+        return ProtectionZoneStatusBuilder.builder()
+                .observedGeneration(generation)
+                .phase(before.phase())
+                .sites(sites.isEmpty() ? null : sites)
+                .limits(before.limits())
+                .conditions(conditions.isEmpty() ? null : conditions)
+                .namespaces(before.namespaces())
+                .verdicts(sites.isEmpty() ? null : verdicts(sites))
+                .dataAtRisk(before.dataAtRisk())
+                .build();
     }
 
     /**
@@ -90,15 +93,11 @@ public final class ZoneReport {
 
     private static ProtectionZoneStatus with(
             ProtectionZoneStatus status, List<Condition> conditions) {
-        return new ProtectionZoneStatus(
-                        status.observedGeneration(),
-                        status.phase(),
-                        status.sites(),
-                        status.limits(),
-                        conditions.isEmpty() ? null : conditions,
-                        status.namespaces(),
-                        status.verdicts())
-                .risking(status.dataAtRisk());
+        return ProtectionZoneStatusBuilder.builder(status)
+                .conditions(conditions.isEmpty() ? null : conditions)
+                .findings(null)
+                .reportedAt(null)
+                .build();
     }
 
     /**
@@ -200,13 +199,14 @@ public final class ZoneReport {
         }
         Instant since = old.map(previous -> since(previous, now, at)).orElse(now.since());
         return Optional.of(
-                new SiteStatus(
-                        site.name(),
-                        verdict(now),
-                        since,
-                        now.healthChecks(),
-                        now.warnings().isEmpty() ? null : now.warnings(),
-                        now.checking() ? true : null));
+                ProtectionZoneStatusSiteStatusBuilder.builder()
+                        .name(site.name())
+                        .verdict(verdict(now))
+                        .since(since)
+                        .witnesses(now.healthChecks())
+                        .warnings(now.warnings().isEmpty() ? null : now.warnings())
+                        .checking(now.checking() ? true : null)
+                        .build());
     }
 
     private static String verdict(Diagnosis diagnosis) {

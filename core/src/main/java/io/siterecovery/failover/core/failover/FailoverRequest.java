@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -73,18 +74,7 @@ public record FailoverRequest(
                 origin,
                 originName,
                 requestedAt,
-                new FailoverSpec(
-                        spec.protectionGroup(),
-                        spec.protectionGroupNamespace(),
-                        spec.targetCluster(),
-                        spec.failoverType(),
-                        spec.force(),
-                        spec.reason(),
-                        spec.dryRun(),
-                        true,
-                        spec.partial(),
-                        spec.reprotect(),
-                        spec.hold()),
+                FailoverSpecBuilder.builder(spec).cancel(true).build(),
                 restored);
     }
 

@@ -53,70 +53,6 @@ public record Observation(
         Hold hold,
         List<Obstacle> obstacles) {
 
-    public Observation(
-            Instant now,
-            String instanceId,
-            Optional<ObservedOwnership> ownership,
-            Side source,
-            Side target,
-            Replication replication,
-            Fence fence,
-            Optional<Map<String, Long>> topicEnds,
-            Optional<SourceInspection> inspection,
-            boolean desiredStateWritten,
-            boolean cancelled,
-            Taints taints,
-            Optional<String> frozen,
-            Hold hold) {
-        this(
-                now,
-                instanceId,
-                ownership,
-                source,
-                target,
-                replication,
-                fence,
-                topicEnds,
-                inspection,
-                desiredStateWritten,
-                cancelled,
-                taints,
-                frozen,
-                hold,
-                List.of());
-    }
-
-    public Observation(
-            Instant now,
-            String instanceId,
-            Optional<ObservedOwnership> ownership,
-            Side source,
-            Side target,
-            Replication replication,
-            Fence fence,
-            Optional<Map<String, Long>> topicEnds,
-            Optional<SourceInspection> inspection,
-            boolean desiredStateWritten,
-            boolean cancelled,
-            Taints taints,
-            Optional<String> frozen) {
-        this(
-                now,
-                instanceId,
-                ownership,
-                source,
-                target,
-                replication,
-                fence,
-                topicEnds,
-                inspection,
-                desiredStateWritten,
-                cancelled,
-                taints,
-                frozen,
-                Hold.NONE);
-    }
-
     /** The Failover's {@code spec.hold}. */
     public enum Hold {
         NONE,
@@ -161,21 +97,8 @@ public record Observation(
             this(reachable, vms, desired, lost, unverified, closedNodes, List.of());
         }
 
-        public Side(
-                boolean reachable,
-                List<Vm> vms,
-                DesiredPower desired,
-                boolean lost,
-                List<String> unverified) {
-            this(reachable, vms, desired, lost, unverified, Set.of());
-        }
-
-        public Side(boolean reachable, List<Vm> vms, DesiredPower desired, boolean lost) {
-            this(reachable, vms, desired, lost, List.of());
-        }
-
         public Side(boolean reachable, List<Vm> vms) {
-            this(reachable, vms, DesiredPower.RUNNING, false);
+            this(reachable, vms, DesiredPower.RUNNING, false, List.of(), Set.of());
         }
 
         Side without(Set<String> names) {
@@ -365,18 +288,8 @@ public record Observation(
                 boolean exists,
                 Power power,
                 Optional<FencingToken> token,
-                Optional<FencingToken> fencedBy,
-                String waitsFor) {
-            this(name, exists, power, token, fencedBy, waitsFor, Optional.empty(), Remains.NONE);
-        }
-
-        public Vm(
-                String name,
-                boolean exists,
-                Power power,
-                Optional<FencingToken> token,
                 Optional<FencingToken> fencedBy) {
-            this(name, exists, power, token, fencedBy, "");
+            this(name, exists, power, token, fencedBy, "", Optional.empty(), Remains.NONE);
         }
 
         /**

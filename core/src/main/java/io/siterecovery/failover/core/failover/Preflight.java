@@ -97,29 +97,6 @@ public final class Preflight {
                 Optional<ClusterId> target,
                 Map<ClusterId, Optional<Diagnosis>> clusters,
                 Taints taints,
-                Limits limits,
-                Optional<String> queueReason,
-                Optional<String> lockReleasePending) {
-            this(
-                    now,
-                    allClustersListed,
-                    subject,
-                    target,
-                    clusters,
-                    taints,
-                    limits,
-                    queueReason,
-                    lockReleasePending,
-                    false);
-        }
-
-        public Observed(
-                Instant now,
-                boolean allClustersListed,
-                Subject subject,
-                Optional<ClusterId> target,
-                Map<ClusterId, Optional<Diagnosis>> clusters,
-                Taints taints,
                 Limits limits) {
             this(
                     now,
@@ -130,7 +107,8 @@ public final class Preflight {
                     taints,
                     limits,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
         }
 
         /** The same, with the groups that removing the taints would affect. */

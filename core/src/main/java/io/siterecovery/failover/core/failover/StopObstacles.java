@@ -30,18 +30,14 @@ public record StopObstacles(
         List<DrbdCommand> primaries,
         boolean hostsConfirmedLost) {
 
-    public static final StopObstacles NOTHING = new StopObstacles(Map.of(), List.of(), List.of());
+    public static final StopObstacles NOTHING =
+            new StopObstacles(Map.of(), List.of(), List.of(), List.of(), false);
 
     public StopObstacles {
         hosts = new TreeMap<>(hosts);
         attachments = List.copyOf(attachments);
         locked = List.copyOf(locked);
         primaries = List.copyOf(primaries);
-    }
-
-    public StopObstacles(
-            Map<String, Set<String>> hosts, List<String> attachments, List<String> locked) {
-        this(hosts, attachments, locked, List.of(), false);
     }
 
     /** The same without these nodes, which are confirmed to be off. */

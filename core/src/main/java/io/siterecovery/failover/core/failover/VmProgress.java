@@ -19,6 +19,7 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
+import io.siterecovery.model.FailoverStatusMemberProgressBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -85,24 +86,44 @@ public final class VmProgress {
     }
 
     private static MemberProgress leftBehind(NotRecovered left, ClusterId target) {
-        return new MemberProgress(left.vm(), target.name(), "LeftBehind", null, left.why());
+        return FailoverStatusMemberProgressBuilder.builder()
+                .name(left.vm())
+                .cluster(target.name())
+                .state("LeftBehind")
+                .reason(left.why())
+                .build();
     }
 
     private static MemberProgress of(
             Vm vm, boolean reachable, Goal goal, double seconds, List<MemberProgress> before) {
         String cluster = goal.cluster().name();
         if (!reachable) {
-            return new MemberProgress(vm.name(), cluster, "Unknown", null);
+            return FailoverStatusMemberProgressBuilder.builder()
+                    .name(vm.name())
+                    .cluster(cluster)
+                    .state("Unknown")
+                    .build();
         }
         String state = state(vm, goal.end());
         if (vm.power() != goal.end()) {
-            return new MemberProgress(vm.name(), cluster, state, null);
+            return FailoverStatusMemberProgressBuilder.builder()
+                    .name(vm.name())
+                    .cluster(cluster)
+                    .state(state)
+                    .build();
         }
         return before.stream()
                 .filter(m -> m.cluster().equals(cluster))
                 .filter(m -> m.state().equals(state) && m.seconds() != null)
                 .findFirst()
-                .orElseGet(() -> new MemberProgress(vm.name(), cluster, state, seconds));
+                .orElseGet(
+                        () ->
+                                FailoverStatusMemberProgressBuilder.builder()
+                                        .name(vm.name())
+                                        .cluster(cluster)
+                                        .state(state)
+                                        .seconds(seconds)
+                                        .build());
     }
 
     private static String state(Vm vm, Power end) {

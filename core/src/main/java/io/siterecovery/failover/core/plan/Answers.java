@@ -10,6 +10,7 @@ import io.siterecovery.model.RecoveryRunStatus.Decision;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.RecoveryRunStatusDecisionBuilder;
 import io.siterecovery.model.UserText;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,15 +77,16 @@ public final class Answers {
             }
         }
         draft.decisions.add(
-                new Decision(
-                        answer.name(),
-                        answer.uid(),
-                        spec.step(),
-                        spec.attempt(),
-                        spec.action(),
-                        answer.user().orElse(null),
-                        spec.reason(),
-                        draft.now));
+                RecoveryRunStatusDecisionBuilder.builder()
+                        .name(answer.name())
+                        .uid(answer.uid())
+                        .step(spec.step())
+                        .attempt(spec.attempt())
+                        .action(spec.action())
+                        .user(answer.user().orElse(null))
+                        .reason(spec.reason())
+                        .at(draft.now)
+                        .build());
         return ACCEPTED;
     }
 

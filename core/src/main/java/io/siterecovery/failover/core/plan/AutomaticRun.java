@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFai
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.testfailover.CopyNames;
 import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunSpecBuilder;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,28 +132,22 @@ public final class AutomaticRun {
                         .toList();
         String identity = starts.stream().map(StartFailover::name).collect(Collectors.joining(" "));
         RecoveryRunSpec spec =
-                new RecoveryRunSpec(
-                        null,
-                        null,
-                        RecoveryRunSpec.EMERGENCY,
-                        starts.getFirst().target().name(),
-                        null,
-                        "%.512s".formatted(starts.getFirst().reason()),
-                        null,
-                        null,
-                        null,
-                        null,
-                        groups.stream()
-                                .map(
-                                        group ->
-                                                new RecoveryRunSpec.Group(
-                                                        group.namespace(),
-                                                        group.name(),
-                                                        null,
-                                                        observed.plan()))
-                                .toList(),
-                        null,
-                        true);
+                RecoveryRunSpecBuilder.builder()
+                        .type(RecoveryRunSpec.EMERGENCY)
+                        .targetCluster(starts.getFirst().target().name())
+                        .reason("%.512s".formatted(starts.getFirst().reason()))
+                        .groups(
+                                groups.stream()
+                                        .map(
+                                                group ->
+                                                        new RecoveryRunSpec.Group(
+                                                                group.namespace(),
+                                                                group.name(),
+                                                                null,
+                                                                observed.plan()))
+                                        .toList())
+                        .unattended(true)
+                        .build();
         return new RunEffect.CreateRun(
                 PREFIX + "site" + CopyNames.apart(identity).suffix(), spec, Map.of());
     }

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
@@ -33,18 +34,18 @@ public record ChildFailover(CustomResourceFact fact) {
                         + run.name()
                         + (run.spec().reason() == null ? "" : ": " + run.spec().reason());
         FailoverSpec spec =
-                new FailoverSpec(
-                        group.name(),
-                        group.namespace(),
-                        run.target().name(),
-                        run.type(),
-                        run.isForced(group) && draft.force != Force.LAPSED,
-                        reason,
-                        step.attempt() == 0,
-                        step.state() == StepState.ROLLING_BACK,
-                        Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null,
-                        null,
-                        hold ? true : null);
+                FailoverSpecBuilder.builder()
+                        .protectionGroup(group.name())
+                        .protectionGroupNamespace(group.namespace())
+                        .targetCluster(run.target().name())
+                        .failoverType(run.type())
+                        .force(run.isForced(group) && draft.force != Force.LAPSED)
+                        .reason(reason)
+                        .dryRun(step.attempt() == 0)
+                        .cancel(step.state() == StepState.ROLLING_BACK)
+                        .partial(Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null)
+                        .hold(hold ? true : null)
+                        .build();
         return new RunEffect.CreateFailover(
                 Objects.requireNonNull(step.child()), spec, run.childAnnotations(draft.decisions));
     }

@@ -11,6 +11,7 @@ import io.siterecovery.model.RecoveryRunStatus.StepState;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpec.GroupReference;
 import io.siterecovery.model.TestFailoverSpec.Shared;
+import io.siterecovery.model.TestFailoverSpecBuilder;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -163,15 +164,13 @@ final class CopySteps implements StageSteps {
 
     private TestFailoverSpec spec(GroupId group) {
         String suffix = run.copyNames(group.namespace()).suffix();
-        return new TestFailoverSpec(
-                new GroupReference(group.name(), group.namespace()),
-                run.testNamespace(),
-                null,
-                null,
-                "Manual",
-                "24h",
-                null,
-                new Shared(run.meta().uid(), suffix.isEmpty() ? null : suffix, true));
+        return TestFailoverSpecBuilder.builder()
+                .protectionGroupRef(new GroupReference(group.name(), group.namespace()))
+                .testNamespace(run.testNamespace())
+                .cleanupPolicy("Manual")
+                .retentionTime("24h")
+                .shared(new Shared(run.meta().uid(), suffix.isEmpty() ? null : suffix, true))
+                .build();
     }
 
     private List<Step> started() {

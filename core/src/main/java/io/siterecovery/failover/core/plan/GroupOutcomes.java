@@ -11,7 +11,9 @@ import io.siterecovery.model.GroupOutcome;
 import io.siterecovery.model.GroupOutcome.Confirmation;
 import io.siterecovery.model.GroupOutcome.Vm;
 import io.siterecovery.model.GroupOutcome.VmResult;
+import io.siterecovery.model.GroupOutcomeBuilder;
 import io.siterecovery.model.PlanOutcome;
+import io.siterecovery.model.PlanOutcomeBuilder;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
@@ -67,13 +69,14 @@ final class GroupOutcomes {
         if (status.result() != null) {
             List<String> skipped = PlanOutcome.skippedApprovals(status.plan(), child.steps());
             draft.plans.add(
-                    new PlanOutcome(
-                            plan,
-                            child.name(),
-                            status.result(),
-                            child.plan().rtoSeconds(),
-                            status.rtoSeconds(),
-                            skipped.isEmpty() ? null : skipped));
+                    PlanOutcomeBuilder.builder()
+                            .plan(plan)
+                            .run(child.name())
+                            .result(status.result())
+                            .objectiveSeconds(child.plan().rtoSeconds())
+                            .rtoSeconds(status.rtoSeconds())
+                            .skippedApprovals(skipped.isEmpty() ? null : skipped)
+                            .build());
         }
     }
 
@@ -136,16 +139,14 @@ final class GroupOutcomes {
         }
         outcomes.put(
                 step.name(),
-                new GroupOutcome(
-                        merged.group(),
-                        merged.total(),
-                        merged.succeeded(),
-                        merged.virtualMachines(),
-                        confirmation(status).orElse(merged.confirmedBy()),
-                        lossy.isEmpty() ? null : List.copyOf(lossy),
-                        confirmation(status).equals(Optional.of(Confirmation.USER))
-                                ? status.orderedBy()
-                                : merged.confirmingUser()));
+                GroupOutcomeBuilder.builder(merged)
+                        .confirmedBy(confirmation(status).orElse(merged.confirmedBy()))
+                        .lossyFailovers(lossy.isEmpty() ? null : List.copyOf(lossy))
+                        .confirmingUser(
+                                confirmation(status).equals(Optional.of(Confirmation.USER))
+                                        ? status.orderedBy()
+                                        : merged.confirmingUser())
+                        .build());
     }
 
     private static Optional<Confirmation> confirmation(FailoverStatus status) {
@@ -237,19 +238,17 @@ final class GroupOutcomes {
 
     private GroupOutcome outcome(Step step) {
         return outcomes.getOrDefault(
-                step.name(), new GroupOutcome(step.name(), 0, 0, null, null, null, null));
+                step.name(),
+                GroupOutcomeBuilder.builder().group(step.name()).total(0).succeeded(0).build());
     }
 
     private static GroupOutcome with(GroupOutcome outcome, Stream<Vm> found) {
         List<Vm> vms = found.map(GroupOutcomes::shortened).toList();
-        return new GroupOutcome(
-                outcome.group(),
-                vms.size(),
-                (int) vms.stream().filter(vm -> vm.result().isSuccess()).count(),
-                vms.isEmpty() || vms.size() > Names.MEMBERS ? null : vms,
-                outcome.confirmedBy(),
-                outcome.lossyFailovers(),
-                outcome.confirmingUser());
+        return GroupOutcomeBuilder.builder(outcome)
+                .total(vms.size())
+                .succeeded((int) vms.stream().filter(vm -> vm.result().isSuccess()).count())
+                .virtualMachines(vms.isEmpty() || vms.size() > Names.MEMBERS ? null : vms)
+                .build();
     }
 
     private static Vm shortened(Vm vm) {
@@ -271,15 +270,7 @@ final class GroupOutcomes {
                 left -= bytes;
                 fitted.add(one);
             } else {
-                fitted.add(
-                        new GroupOutcome(
-                                one.group(),
-                                one.total(),
-                                one.succeeded(),
-                                null,
-                                one.confirmedBy(),
-                                one.lossyFailovers(),
-                                one.confirmingUser()));
+                fitted.add(GroupOutcomeBuilder.builder(one).virtualMachines(null).build());
             }
         }
         return List.copyOf(fitted);

@@ -25,10 +25,6 @@ public record HookChecks(
         Function<ObjectName, Optional<GroupId>> groupOf,
         Map<String, String> namespaces) {
 
-    public HookChecks(Map<At, String> objections, Function<ObjectName, Optional<GroupId>> groupOf) {
-        this(objections, groupOf, Map.of());
-    }
-
     public record At(ClusterId site, String step) {}
 
     /** The namespaces in which a plan looks for groups or VMs, by field. */

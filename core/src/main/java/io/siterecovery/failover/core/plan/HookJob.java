@@ -10,6 +10,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec.ProbeHook;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
 import io.siterecovery.model.TestFailoverSpec.Probe;
+import io.siterecovery.model.TestFailoverSpecProbeBuilder;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,14 +83,11 @@ public final class HookJob {
                         Long.toString(Hook.timeout(hook).toSeconds()));
         ObjectNode spec =
                 own(
-                        new Probe(
-                                hook.name(),
-                                null,
-                                null,
-                                null,
-                                new Probe.Exec(command),
-                                platform.image(),
-                                null),
+                        TestFailoverSpecProbeBuilder.builder()
+                                .name(hook.name())
+                                .exec(new Probe.Exec(command))
+                                .image(platform.image())
+                                .build(),
                         platform);
         ArrayNode env = spec.withObject("/template/spec/containers/0").withArray("env");
         for (String key : List.of("url", "token", "ca.crt")) {
@@ -110,14 +108,14 @@ public final class HookJob {
         ProbeHook wanted = Objects.requireNonNull(hook.probe());
         String vm = Hook.object(hook).name();
         Probe probe =
-                new Probe(
-                        hook.name(),
-                        vm,
-                        wanted.tcp(),
-                        wanted.http(),
-                        null,
-                        platform.image(),
-                        (int) Hook.timeout(hook).toSeconds());
+                TestFailoverSpecProbeBuilder.builder()
+                        .name(hook.name())
+                        .vm(vm)
+                        .tcp(wanted.tcp())
+                        .http(wanted.http())
+                        .image(platform.image())
+                        .timeoutSeconds((int) Hook.timeout(hook).toSeconds())
+                        .build();
         ObjectNode spec = own(probe, platform);
         spec.withObject("/template/spec")
                 .putArray("hostAliases")

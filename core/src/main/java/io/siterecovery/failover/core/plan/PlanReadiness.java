@@ -8,6 +8,7 @@ import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryPlanStatus.Forecast;
 import io.siterecovery.model.RecoveryPlanStatus.History;
+import io.siterecovery.model.RecoveryPlanStatusBuilder;
 import io.siterecovery.model.RecoveryRunSpec;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,20 +88,23 @@ public final class PlanReadiness {
                                         .map(StepHistory::finishedAt))
                         .max(Comparator.naturalOrder())
                         .orElse(null);
-        return new RecoveryPlanStatus(
-                generation,
-                valid ? resolved.groupCount() : null,
-                conditions,
-                forecast.orElse(null),
-                tested,
-                history,
-                null,
-                valid ? RtoForecast.withoutApprovals(emergency, samples).orElse(null) : null,
-                null,
-                Stream.concat(lost.stream(), resolved.groups().stream())
-                        .sorted()
-                        .limit(RecoveryPlanSpec.MAX_GROUPS)
-                        .toList());
+        return RecoveryPlanStatusBuilder.builder()
+                .observedGeneration(generation)
+                .groupCount(valid ? resolved.groupCount() : null)
+                .conditions(conditions)
+                .forecast(forecast.orElse(null))
+                .lastTestedAt(tested)
+                .history(history)
+                .estimateSeconds(
+                        valid
+                                ? RtoForecast.withoutApprovals(emergency, samples).orElse(null)
+                                : null)
+                .groups(
+                        Stream.concat(lost.stream(), resolved.groups().stream())
+                                .sorted()
+                                .limit(RecoveryPlanSpec.MAX_GROUPS)
+                                .toList())
+                .build();
     }
 
     /** A plan is as ready as its worst group. This never prevents a run. */

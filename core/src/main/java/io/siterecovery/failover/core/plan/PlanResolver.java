@@ -9,6 +9,8 @@ import io.siterecovery.model.RecoveryPlanSpec.Selector;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
 import io.siterecovery.model.RecoveryPlanSpec.When;
+import io.siterecovery.model.RecoveryPlanSpecBuilder;
+import io.siterecovery.model.RecoveryPlanSpecStageBuilder;
 import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunSpec;
 import java.util.ArrayList;
@@ -127,8 +129,12 @@ public final class PlanResolver {
         byPriority.forEach(
                 (priority, groups) ->
                         stages.add(
-                                new Stage("priority-" + priority, groups, null, null, null, null)));
-        Resolution all = new Resolution(new RecoveryPlanSpec(stages), List.of());
+                                RecoveryPlanSpecStageBuilder.builder()
+                                        .name("priority-" + priority)
+                                        .groups(groups)
+                                        .build()));
+        Resolution all =
+                new Resolution(RecoveryPlanSpecBuilder.builder().stages(stages).build(), List.of());
         if (stages.isEmpty()) {
             return new Resolution(
                     all.plan(),
@@ -158,7 +164,14 @@ public final class PlanResolver {
                         .distinct()
                         .toList();
         return new Resolution(
-                new RecoveryPlanSpec(List.of(new Stage("all", named, null, null, null, null))),
+                RecoveryPlanSpecBuilder.builder()
+                        .stages(
+                                List.of(
+                                        RecoveryPlanSpecStageBuilder.builder()
+                                                .name("all")
+                                                .groups(named)
+                                                .build()))
+                        .build(),
                 List.of());
     }
 
@@ -196,13 +209,13 @@ public final class PlanResolver {
         for (Stage stage : plan.stages()) {
             String field = "spec.stages[%d]".formatted(stages.size());
             stages.add(
-                    new Stage(
-                            stage.name(),
-                            groups(field, stage),
-                            null,
-                            steps(field + ".before", stage.stepsBefore(), applies),
-                            steps(field + ".after", stage.stepsAfter(), applies),
-                            stage.onFailure()));
+                    RecoveryPlanSpecStageBuilder.builder()
+                            .name(stage.name())
+                            .groups(groups(field, stage))
+                            .before(steps(field + ".before", stage.stepsBefore(), applies))
+                            .after(steps(field + ".after", stage.stepsAfter(), applies))
+                            .onFailure(stage.onFailure())
+                            .build());
         }
         List<Step> verify = steps("spec.verify", plan.stepsToVerify(), applies);
         List<Step> afterRollback = steps("spec.afterRollback", plan.stepsAfterRollback(), applies);
@@ -220,14 +233,14 @@ public final class PlanResolver {
                     "spec.stages: the plan has no groups. Add groups or a selector to a stage");
         }
         return new Resolution(
-                new RecoveryPlanSpec(
-                        stages,
-                        plan.rtoSeconds(),
-                        plan.suspend(),
-                        beforeStop,
-                        verify,
-                        afterRollback,
-                        null),
+                RecoveryPlanSpecBuilder.builder()
+                        .stages(stages)
+                        .rtoSeconds(plan.rtoSeconds())
+                        .suspend(plan.suspend())
+                        .beforeStop(beforeStop)
+                        .verify(verify)
+                        .afterRollback(afterRollback)
+                        .build(),
                 List.copyOf(problems));
     }
 

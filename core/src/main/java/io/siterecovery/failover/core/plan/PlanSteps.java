@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunSpecBuilder;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
@@ -178,29 +179,27 @@ final class PlanSteps {
 
     /** A run that is cancelled before it exists is still created, so that it takes the name. */
     private RecoveryRunSpec spec(String plan) {
-        return new RecoveryRunSpec(
-                plan,
-                null,
-                run.type(),
-                run.target().name(),
-                null,
-                run.spec().reason(),
-                run.spec().dryRun(),
-                draft.failure == null ? null : true,
-                null,
-                null,
-                run.listed().stream()
-                        .filter(group -> plan.equals(group.plan()))
-                        .map(
-                                group ->
-                                        new RecoveryRunSpec.Group(
-                                                group.namespace(),
-                                                group.name(),
-                                                run.isForced(Run.idOf(group))
-                                                        && draft.force != Force.LAPSED))
-                        .toList(),
-                run.spec().partial(),
-                run.spec().unattended());
+        return RecoveryRunSpecBuilder.builder()
+                .plan(plan)
+                .type(run.type())
+                .targetCluster(run.target().name())
+                .reason(run.spec().reason())
+                .dryRun(run.spec().dryRun())
+                .cancel(draft.failure == null ? null : true)
+                .groups(
+                        run.listed().stream()
+                                .filter(group -> plan.equals(group.plan()))
+                                .map(
+                                        group ->
+                                                new RecoveryRunSpec.Group(
+                                                        group.namespace(),
+                                                        group.name(),
+                                                        run.isForced(Run.idOf(group))
+                                                                && draft.force != Force.LAPSED))
+                                .toList())
+                .partial(run.spec().partial())
+                .unattended(run.spec().unattended())
+                .build();
     }
 
     private List<Step> groups(String plan) {

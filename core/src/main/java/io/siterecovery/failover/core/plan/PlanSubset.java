@@ -4,6 +4,8 @@ import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
+import io.siterecovery.model.RecoveryPlanSpecBuilder;
+import io.siterecovery.model.RecoveryPlanSpecStageBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -34,14 +36,14 @@ record PlanSubset(RunDraft draft, HookChecks hooks) {
                     "the run does not include these groups of the plan, or their probes: "
                             + Lists.first(omitted, ", "));
         }
-        return new RecoveryPlanSpec(
-                plan.stages().stream().map(stage -> without(omitted, stage)).toList(),
-                plan.rtoSeconds(),
-                plan.suspend(),
-                without(omitted, plan.stepsBeforeStop()),
-                without(omitted, plan.stepsToVerify()),
-                without(omitted, plan.stepsAfterRollback()),
-                null);
+        return RecoveryPlanSpecBuilder.builder()
+                .stages(plan.stages().stream().map(stage -> without(omitted, stage)).toList())
+                .rtoSeconds(plan.rtoSeconds())
+                .suspend(plan.suspend())
+                .beforeStop(without(omitted, plan.stepsBeforeStop()))
+                .verify(without(omitted, plan.stepsToVerify()))
+                .afterRollback(without(omitted, plan.stepsAfterRollback()))
+                .build();
     }
 
     private Stage without(List<String> omitted, Stage stage) {
@@ -49,13 +51,13 @@ record PlanSubset(RunDraft draft, HookChecks hooks) {
                 stage.namedGroups().stream()
                         .filter(group -> !omitted.contains(RunDraft.stepName(group)))
                         .toList();
-        return new Stage(
-                stage.name(),
-                groups,
-                null,
-                without(omitted, stage.stepsBefore()),
-                without(omitted, stage.stepsAfter()),
-                stage.onFailure());
+        return RecoveryPlanSpecStageBuilder.builder()
+                .name(stage.name())
+                .groups(groups)
+                .before(without(omitted, stage.stepsBefore()))
+                .after(without(omitted, stage.stepsAfter()))
+                .onFailure(stage.onFailure())
+                .build();
     }
 
     private List<Step> without(List<String> omitted, List<Step> steps) {

@@ -13,6 +13,7 @@ import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.RecoveryRunStatusBuilder;
 import io.siterecovery.model.RunReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,37 +93,37 @@ final class RunDraft {
 
     RecoveryRunStatus status() {
         boolean ended = result != null;
-        return new RecoveryRunStatus(
-                run.meta().generation(),
-                phase,
-                !ended ? null : phase == Phase.FAILED ? "Failed" : "Completed",
-                result,
-                message,
-                failure,
-                requestedBy,
-                plan,
-                source,
-                target,
-                force,
-                Objects.requireNonNullElse(run.status().startedAt(), now),
-                outageSince,
-                committedAt,
-                ended ? now : null,
-                rtoSeconds,
-                steps(),
-                List.copyOf(decisions),
-                earlierAttempts.isEmpty() ? null : List.copyOf(earlierAttempts),
-                suspended,
-                releasedAt,
-                warnings.isEmpty() ? null : List.copyOf(warnings),
-                ended ? null : Attendance.heartbeat(run, now),
-                needsConfirmation ? true : null,
-                ended ? RunReport.VERSION : null,
-                outcomes.isEmpty() ? null : outcomes,
-                plans.isEmpty() ? null : List.copyOf(plans),
-                null,
-                summary,
-                awaited.isEmpty() || ended ? null : awaited);
+        return RecoveryRunStatusBuilder.builder()
+                .observedGeneration(run.meta().generation())
+                .phase(phase)
+                .state(!ended ? null : phase == Phase.FAILED ? "Failed" : "Completed")
+                .result(result)
+                .message(message)
+                .failure(failure)
+                .requestedBy(requestedBy)
+                .plan(plan)
+                .sourceCluster(source)
+                .targetCluster(target)
+                .force(force)
+                .startedAt(Objects.requireNonNullElse(run.status().startedAt(), now))
+                .outageSince(outageSince)
+                .committedAt(committedAt)
+                .finishedAt(ended ? now : null)
+                .rtoSeconds(rtoSeconds)
+                .steps(steps())
+                .decisions(List.copyOf(decisions))
+                .earlierAttempts(earlierAttempts.isEmpty() ? null : List.copyOf(earlierAttempts))
+                .suspended(suspended)
+                .releasedAt(releasedAt)
+                .warnings(warnings.isEmpty() ? null : List.copyOf(warnings))
+                .heartbeatAt(ended ? null : Attendance.heartbeat(run, now))
+                .needsConfirmation(needsConfirmation ? true : null)
+                .reportVersion(ended ? RunReport.VERSION : null)
+                .outcomes(outcomes.isEmpty() ? null : outcomes)
+                .plans(plans.isEmpty() ? null : List.copyOf(plans))
+                .summary(summary)
+                .awaited(awaited.isEmpty() || ended ? null : awaited)
+                .build();
     }
 
     /** Empty until the run has ended. */

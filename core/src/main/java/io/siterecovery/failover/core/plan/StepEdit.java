@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.plan;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.RecoveryRunStatusStepBuilder;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -61,24 +62,25 @@ final class StepEdit {
     }
 
     Step step() {
-        return new Step(
-                name,
-                stage,
-                state,
-                attempt,
-                paused ? true : null,
-                child,
-                childUid,
-                startedAt,
-                seconds,
-                dataLoss,
-                message == null ? null : shortened(message),
-                exitCode,
-                rule,
-                overrides == null ? null : shortened(overrides),
-                dataLossDetail == null ? null : shortened(dataLossDetail),
-                epoch,
-                overtakenBy);
+        return RecoveryRunStatusStepBuilder.builder()
+                .name(name)
+                .stage(stage)
+                .state(state)
+                .attempt(attempt)
+                .paused(paused ? true : null)
+                .child(child)
+                .childUid(childUid)
+                .startedAt(startedAt)
+                .seconds(seconds)
+                .dataLoss(dataLoss)
+                .message(message == null ? null : shortened(message))
+                .exitCode(exitCode)
+                .rule(rule)
+                .overrides(overrides == null ? null : shortened(overrides))
+                .dataLossDetail(dataLossDetail == null ? null : shortened(dataLossDetail))
+                .epoch(epoch)
+                .overtakenBy(overtakenBy)
+                .build();
     }
 
     static String shortened(String text) {

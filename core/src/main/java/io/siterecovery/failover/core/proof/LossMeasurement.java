@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.model.FailoverStatus.DataLoss;
+import io.siterecovery.model.FailoverStatusDataLossBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -186,14 +187,12 @@ public final class LossMeasurement {
             long counted,
             String measurement,
             @Nullable Instant at) {
-        return new DataLoss(
-                verdict,
-                verdict.equals("Unknown") ? null : bound,
-                estimate.since(),
-                estimate.volumes(),
-                counted == 0 ? null : counted,
-                estimate.lastContact(),
-                measurement,
-                at);
+        return FailoverStatusDataLossBuilder.builder(estimate)
+                .verdict(verdict)
+                .bytes(verdict.equals("Unknown") ? null : bound)
+                .countedBytes(counted == 0 ? null : counted)
+                .measurement(measurement)
+                .measuredAt(at)
+                .build();
     }
 }

@@ -5,6 +5,7 @@ import io.siterecovery.model.DrbdReplicationPolicySpec;
 import io.siterecovery.model.DrbdReplicationPolicySpec.ClassMapping;
 import io.siterecovery.model.DrbdReplicationPolicySpec.Site;
 import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeSpecBuilder;
 import io.siterecovery.model.ProtectionRequestSpec;
 import io.siterecovery.model.UserText;
 import io.siterecovery.model.definition.DefinitionCopy;
@@ -259,28 +260,27 @@ public final class Eligibility {
         Site there = policy.spec().drCluster();
         String protocol = Objects.requireNonNullElse(policy.spec().drbdProtocol(), "C");
         return new Planned(
-                new DrbdVolumeSpec(
-                        name,
-                        claim.bytes(),
-                        claim.volumeMode(),
-                        claim.storageClass(),
-                        protocol,
-                        "Primary",
-                        peer(subject.target(), there),
-                        false,
-                        null,
-                        0),
-                new DrbdVolumeSpec(
-                        null,
-                        claim.bytes(),
-                        claim.volumeMode(),
-                        classThere(claim, policy).orElseThrow(),
-                        protocol,
-                        "Secondary",
-                        peer(subject.source().orElseThrow(), here),
-                        false,
-                        null,
-                        1));
+                DrbdVolumeSpecBuilder.builder()
+                        .sourcePVC(name)
+                        .sizeBytes(claim.bytes())
+                        .volumeMode(claim.volumeMode())
+                        .storageClassName(claim.storageClass())
+                        .protocol(protocol)
+                        .role("Primary")
+                        .peer(peer(subject.target(), there))
+                        .cutover(false)
+                        .nodeId(0)
+                        .build(),
+                DrbdVolumeSpecBuilder.builder()
+                        .sizeBytes(claim.bytes())
+                        .volumeMode(claim.volumeMode())
+                        .storageClassName(classThere(claim, policy).orElseThrow())
+                        .protocol(protocol)
+                        .role("Secondary")
+                        .peer(peer(subject.source().orElseThrow(), here))
+                        .cutover(false)
+                        .nodeId(1)
+                        .build());
     }
 
     /** Without an address in the policy, the peer is set once its operator reports one. */

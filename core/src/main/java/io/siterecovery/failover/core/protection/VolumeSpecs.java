@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.model.DrbdVolumeSpec.Peer;
+import io.siterecovery.model.DrbdVolumeSpecBuilder;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +26,13 @@ public final class VolumeSpecs {
      */
     public static DrbdVolumeSpec adopted(Volume volume, Replica replica) {
         DrbdVolumeSpec spec = replica.spec().orElseThrow();
-        return new DrbdVolumeSpec(
-                null,
-                spec.sizeBytes(),
-                spec.volumeMode(),
-                spec.storageClassName(),
-                spec.protocol(),
-                volume.roleOf(replica),
-                spec.peer(),
-                spec.cutover(),
-                replica.backing().orElse(spec.sourcePVC()),
-                spec.drbdNodeId());
+        return DrbdVolumeSpecBuilder.builder(spec)
+                .sourcePVC(null)
+                .role(volume.roleOf(replica))
+                .backingPVC(replica.backing().orElse(spec.sourcePVC()))
+                .nodeId(spec.drbdNodeId())
+                .nodes(null)
+                .build();
     }
 
     /**
@@ -67,18 +64,7 @@ public final class VolumeSpecs {
     }
 
     private static DrbdVolumeSpec with(DrbdVolumeSpec spec, @Nullable Peer peer, boolean cutover) {
-        return new DrbdVolumeSpec(
-                spec.sourcePVC(),
-                spec.sizeBytes(),
-                spec.volumeMode(),
-                spec.storageClassName(),
-                spec.protocol(),
-                spec.role(),
-                peer,
-                cutover,
-                spec.backingPVC(),
-                spec.nodeId(),
-                spec.nodes());
+        return DrbdVolumeSpecBuilder.builder(spec).peer(peer).cutover(cutover).build();
     }
 
     private VolumeSpecs() {}

@@ -3,9 +3,10 @@ package io.siterecovery.failover.core.testfailover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.TestFailoverSpec.Probe;
+import io.siterecovery.model.TestFailoverSpecProbeBuilder;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Isolation;
-import io.siterecovery.model.TestFailoverStatus.Report;
+import io.siterecovery.model.TestFailoverStatusReportBuilder;
 import io.siterecovery.model.TestIsolation;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +49,10 @@ public final class IsolationCheck {
 
     /** The status of a test whose volumes exist, and whose check is due. */
     public static TestFailoverStatus begin(TestFailoverStatus status) {
-        return status.with(new Report(null, null, null, null, new Isolation(CHECKING, null)))
+        return status.with(
+                        TestFailoverStatusReportBuilder.builder()
+                                .isolation(new Isolation(CHECKING, null))
+                                .build())
                 .in(TestFailoverPolicy.VOLUMES, "checking that the test namespace is isolated");
     }
 
@@ -65,7 +69,11 @@ public final class IsolationCheck {
                         "/etc/resolv.conf",
                         "10250");
         Probe probe =
-                new Probe(JOB, null, null, null, new Probe.Exec(command), settings.image(), null);
+                TestFailoverSpecProbeBuilder.builder()
+                        .name(JOB)
+                        .exec(new Probe.Exec(command))
+                        .image(settings.image())
+                        .build();
         ObjectNode spec = ProbeJob.spec(probe, Map.of(), namespace);
         ObjectNode node =
                 ((ObjectNode) spec.at("/template/spec/containers/0")).putArray("env").addObject();
@@ -172,7 +180,8 @@ public final class IsolationCheck {
     /** The next status. A test that ends here is inconclusive. */
     public static TestFailoverStatus next(
             TestFailoverStatus status, Isolation result, TestIsolation settings, Instant now) {
-        TestFailoverStatus noted = status.with(new Report(null, null, null, null, result));
+        TestFailoverStatus noted =
+                status.with(TestFailoverStatusReportBuilder.builder().isolation(result).build());
         if (result.state().equals(CHECKING)) {
             return noted;
         }

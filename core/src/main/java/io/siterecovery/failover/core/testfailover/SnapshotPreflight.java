@@ -31,10 +31,6 @@ public final class SnapshotPreflight {
      */
     public record Wanted(String vm, String claim, String resource, int volume, boolean bound) {
 
-        public Wanted(String vm, String claim, String resource, int volume) {
-            this(vm, claim, resource, volume, false);
-        }
-
         /** The disk with the binding that these volumes of the active site show. */
         public Wanted boundBy(Collection<PersistentVolumeFact> active, String namespace) {
             VolumeHandle handle = new VolumeHandle(resource, volume);

@@ -3,8 +3,8 @@ package io.siterecovery.failover.core.testfailover;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.model.TestFailoverStatus.ProbeResult;
-import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusReportBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,12 +42,12 @@ public final class TestEvaluation {
         Optional<Duration> took = recovery(machines);
         TestFailoverStatus reported =
                 status.with(
-                        new Report(
-                                null,
-                                took.map(Duration::toSeconds).orElse(null),
-                                estimate.map(Duration::toSeconds).orElse(null),
-                                probes.isEmpty() ? null : probes,
-                                IsolationCheck.of(status)));
+                        TestFailoverStatusReportBuilder.builder()
+                                .recoverySeconds(took.map(Duration::toSeconds).orElse(null))
+                                .estimateSeconds(estimate.map(Duration::toSeconds).orElse(null))
+                                .probes(probes.isEmpty() ? null : probes)
+                                .isolation(IsolationCheck.of(status))
+                                .build());
         if (!faults.isEmpty()) {
             return reported.ended(
                     TestFailoverPolicy.FAILED,

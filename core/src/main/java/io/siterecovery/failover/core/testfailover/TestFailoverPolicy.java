@@ -13,8 +13,9 @@ import io.siterecovery.failover.core.testfailover.TestStep.TakeSnapshots;
 import io.siterecovery.failover.core.testfailover.TestStep.Verify;
 import io.siterecovery.failover.core.testfailover.TestStep.Wait;
 import io.siterecovery.model.TestFailoverStatus;
-import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusBuilder;
+import io.siterecovery.model.TestFailoverStatusReportBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -82,18 +83,11 @@ public final class TestFailoverPolicy {
 
     private static TestFailoverStatus begun(TestObservation observed) {
         TestFailoverStatus first =
-                new TestFailoverStatus(
-                        SNAPSHOTS,
-                        null,
-                        "checking whether a snapshot can be taken",
-                        observed.now(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null);
+                TestFailoverStatusBuilder.builder()
+                        .phase(SNAPSHOTS)
+                        .message("checking whether a snapshot can be taken")
+                        .startedAt(observed.now())
+                        .build();
         // Tools that restore backups leave out the status.
         return observed.restored()
                 ? notBegun(
@@ -189,7 +183,11 @@ public final class TestFailoverPolicy {
     }
 
     private static TestFailoverStatus inconclusive(TestFailoverStatus status) {
-        return status.with(new Report(true, null, null, null, IsolationCheck.of(status)));
+        return status.with(
+                TestFailoverStatusReportBuilder.builder()
+                        .inconclusive(true)
+                        .isolation(IsolationCheck.of(status))
+                        .build());
     }
 
     private static Optional<TestFailoverStatus> removal(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.TestFailoverSpec.Probe;
+import io.siterecovery.model.TestFailoverSpecProbeBuilder;
 import io.siterecovery.model.TestIsolation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -120,14 +121,11 @@ public final class TestNetwork {
     /** The server is a Job, like all that a test runs. It ends with the namespace. */
     public static ObjectNode dnsJob(TestIsolation settings, JsonNode namespace) {
         Probe server =
-                new Probe(
-                        DNS,
-                        null,
-                        null,
-                        null,
-                        new Probe.Exec(List.of("/coredns", "-conf", "/etc/coredns/Corefile")),
-                        Objects.requireNonNullElse(settings.dnsImage(), IMAGE),
-                        null);
+                TestFailoverSpecProbeBuilder.builder()
+                        .name(DNS)
+                        .exec(new Probe.Exec(List.of("/coredns", "-conf", "/etc/coredns/Corefile")))
+                        .image(Objects.requireNonNullElse(settings.dnsImage(), IMAGE))
+                        .build();
         ObjectNode spec = ProbeJob.spec(server, Map.of(), namespace);
         spec.remove(List.of("activeDeadlineSeconds", "backoffLimit"));
         ObjectNode pod = spec.withObject("/template/spec");

@@ -31,31 +31,6 @@ public record TestObservation(
         Duration retention,
         Sharing sharing) {
 
-    public TestObservation(
-            Instant now,
-            boolean deleting,
-            boolean restored,
-            Optional<String> preemptedBy,
-            Request request,
-            Writes writes,
-            @Nullable Long pausedMillis,
-            Optional<Instant> resumed,
-            boolean automatic,
-            Duration retention) {
-        this(
-                now,
-                deleting,
-                restored,
-                preemptedBy,
-                request,
-                writes,
-                pausedMillis,
-                resumed,
-                automatic,
-                retention,
-                Sharing.NONE);
-    }
-
     /** Whether the test is part of a RecoveryRun, which says when its copies start. */
     public enum Sharing {
         NONE,

@@ -174,7 +174,17 @@ class EmergencyPreflightTest {
                         sure,
                         NOW);
         Diagnosis diagnosis =
-                new Diagnosis(SOURCE, verdict, confirmed, since, NOW, List.of("x"), unread);
+                new Diagnosis(
+                        SOURCE,
+                        verdict,
+                        confirmed,
+                        since,
+                        NOW,
+                        List.of("x"),
+                        unread,
+                        Optional.empty(),
+                        List.of(),
+                        false);
         return EmergencyPreflight.evaluate(GROUP, situation, Optional.of(diagnosis));
     }
 

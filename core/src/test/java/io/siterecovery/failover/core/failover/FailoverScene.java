@@ -60,7 +60,15 @@ abstract class FailoverScene {
     }
 
     static Vm vm(String name, Power power, String waitsFor) {
-        return new Vm(name, true, power, Optional.of(CLAIM), Optional.of(CLAIM), waitsFor);
+        return new Vm(
+                name,
+                true,
+                power,
+                Optional.of(CLAIM),
+                Optional.of(CLAIM),
+                waitsFor,
+                Optional.empty(),
+                Observation.Remains.NONE);
     }
 
     static Vm nowhere(String name) {

@@ -145,7 +145,8 @@ class LostHostTest extends FailoverScene {
     @Test
     void it_is_named_with_its_vms_and_the_command_before_anything_is_stopped() {
         StopObstacles stuck =
-                new StopObstacles(Map.of("n1", Set.of("db", "web")), List.of(), List.of());
+                new StopObstacles(
+                        Map.of("n1", Set.of("db", "web")), List.of(), List.of(), List.of(), false);
         Refusal refusal = stuck.onLostHosts(GROUP, SOURCE, TARGET).orElseThrow();
         assertThat(refusal.message())
                 .startsWith(

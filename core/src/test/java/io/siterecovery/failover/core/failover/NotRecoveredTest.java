@@ -74,13 +74,15 @@ class NotRecoveredTest extends FailoverScene {
         Decision granting = decide(new Granting(plan, CLOSED_AT, Rule.P, LATER));
         world.ownership = ((WriteOwnership) granting.effects().getFirst()).next();
         List<Vm> running = List.of(vm("vm", Power.UP, ""));
-        world.target = new Side(true, running, DesiredPower.RUNNING, false, List.of("new"));
+        world.target =
+                new Side(true, running, DesiredPower.RUNNING, false, List.of("new"), Set.of());
         Completed completed = (Completed) decide(new StartingVms(plan, LATER)).next();
         assertThat(completed.plan().notRecovered())
                 .extracting(NotRecovered::vm)
                 .containsExactly("new");
 
-        world.target = new Side(true, List.of(), DesiredPower.RUNNING, false, List.of("new"));
+        world.target =
+                new Side(true, List.of(), DesiredPower.RUNNING, false, List.of("new"), Set.of());
         Failed failed = (Failed) decide(new StartingVms(plan, LATER)).next();
         assertThat(failed.why().message())
                 .contains("no VM was started", "new: ", "fail over to cluster2 again");

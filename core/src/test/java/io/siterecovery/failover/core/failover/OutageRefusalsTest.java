@@ -55,7 +55,9 @@ class OutageRefusalsTest {
                         NOW,
                         List.of(),
                         "",
-                        Optional.of(outage));
+                        Optional.of(outage),
+                        List.of(),
+                        false);
         Preflight.Observed observed =
                 new Preflight.Observed(
                         NOW,

@@ -141,7 +141,10 @@ class PreflightWaitsTest extends PreflightScene {
                         NOW,
                         NOW,
                         List.of(),
-                        "watch interrupted: VolumeAttachment.storage.k8s.io");
+                        "watch interrupted: VolumeAttachment.storage.k8s.io",
+                        Optional.empty(),
+                        List.of(),
+                        false);
         assertThat(
                         new Refusal(
                                         Readiness.targetUnavailable(

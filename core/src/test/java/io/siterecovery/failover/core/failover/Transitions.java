@@ -188,7 +188,8 @@ final class Transitions {
                         Taints.NONE,
                         Limits.DEFAULT,
                         Optional.of("5 are under way"),
-                        Optional.empty());
+                        Optional.empty(),
+                        false);
         way(pending, Preflight.evaluate(pending, order, observed));
     }
 
@@ -270,7 +271,9 @@ final class Transitions {
                             shown,
                             cancelled,
                             taints,
-                            frozen ? Optional.of("a higher claim") : Optional.empty());
+                            frozen ? Optional.of("a higher claim") : Optional.empty(),
+                            Observation.Hold.NONE,
+                            List.of());
             way(state, FailoverPolicy.decide(state, observed, "prod").next());
         }
     }

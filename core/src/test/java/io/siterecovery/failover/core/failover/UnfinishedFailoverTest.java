@@ -25,6 +25,7 @@ import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -117,7 +118,14 @@ class UnfinishedFailoverTest extends FailoverScene {
     @Test
     void a_group_stopped_on_purpose_stays_stopped_after_a_rollback() {
         world.ownership = AT_SOURCE;
-        world.source = new Side(true, side(Power.DOWN).vms(), DesiredPower.STOPPED, false);
+        world.source =
+                new Side(
+                        true,
+                        side(Power.DOWN).vms(),
+                        DesiredPower.STOPPED,
+                        false,
+                        List.of(),
+                        Set.of());
         Decision close = decide(new Closing(plan(), LATER));
         Ownership closed = ((WriteOwnership) close.effects().getFirst()).next();
         world.ownership = closed;

@@ -137,7 +137,9 @@ class VmProgressTest {
                 true,
                 false,
                 Taints.NONE,
-                Optional.empty());
+                Optional.empty(),
+                Observation.Hold.NONE,
+                List.of());
     }
 
     private static MemberProgress at(
@@ -154,6 +156,14 @@ class VmProgressTest {
     }
 
     private static Vm waiting(String name) {
-        return new Vm(name, true, Power.DOWN, Optional.of(CLAIM), Optional.of(CLAIM), "db");
+        return new Vm(
+                name,
+                true,
+                Power.DOWN,
+                Optional.of(CLAIM),
+                Optional.of(CLAIM),
+                "db",
+                Optional.empty(),
+                Observation.Remains.NONE);
     }
 }

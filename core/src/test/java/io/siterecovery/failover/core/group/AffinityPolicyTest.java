@@ -237,6 +237,6 @@ class AffinityPolicyTest extends GroupScene {
 
     private static VirtualMachineDefinition preferring(Map<String, Integer> nodes, boolean own) {
         return new VirtualMachineDefinition(
-                "digest", List.of(), List.of(), false, null, null, null, null, nodes, own);
+                "digest", List.of(), List.of(), false, null, null, null, null, nodes, own, null);
     }
 }

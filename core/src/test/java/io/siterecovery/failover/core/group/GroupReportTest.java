@@ -180,7 +180,7 @@ class GroupReportTest extends GroupScene {
                 .extracting(Condition::status, Condition::reason)
                 .containsExactly("Unknown", "TaintsNotChecked");
         AffectedGroups others = new AffectedGroups(Set.of(new GroupId(GROUP.namespace(), "db")), 0);
-        taints = new DrbdTaints(false, there, Map.of(TARGET, others));
+        taints = new DrbdTaints(false, there, Map.of(TARGET, others), Set.of());
         assertThat(ready())
                 .extracting(Condition::status, Condition::reason)
                 .containsExactly("False", "UnsafeToRemoveTaints");

@@ -358,7 +358,8 @@ class MemberRemovalTest {
                 goneSince,
                 leaving ? List.of(new RemovedVm("vm", here, there, copies, List.of())) : List.of(),
                 fencedAndGone,
-                forGood);
+                forGood,
+                Set.of());
     }
 
     private Site site(ClusterId cluster, boolean known) {

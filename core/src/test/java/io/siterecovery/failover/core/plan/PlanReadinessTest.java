@@ -166,7 +166,8 @@ class PlanReadinessTest {
                         status,
                         INVENTORY,
                         runs,
-                        new HookChecks(Map.of(), _ -> Optional.of(new GroupId("shop", "db"))),
+                        new HookChecks(
+                                Map.of(), _ -> Optional.of(new GroupId("shop", "db")), Map.of()),
                         NOW);
         return status;
     }

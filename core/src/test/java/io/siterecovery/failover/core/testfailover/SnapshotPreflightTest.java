@@ -170,8 +170,8 @@ class SnapshotPreflightTest {
     private Verdict judge() {
         return SnapshotPreflight.of(
                 List.of(
-                        new Wanted("vm", "data-claim", "data", 0).boundBy(active, "default"),
-                        new Wanted("vm", "root-claim", "root", 0)),
+                        new Wanted("vm", "data-claim", "data", 0, false).boundBy(active, "default"),
+                        new Wanted("vm", "root-claim", "root", 0, false)),
                 Set.of("dr-1", "dr-2"),
                 "default",
                 new Linstor(online, replicas, pools, unfinished, owners),

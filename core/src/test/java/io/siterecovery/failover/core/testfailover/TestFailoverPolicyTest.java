@@ -204,7 +204,8 @@ class TestFailoverPolicyTest {
                         300L,
                         resumed,
                         automatic,
-                        RetentionTime.parse("2h")));
+                        RetentionTime.parse("2h"),
+                        TestObservation.Sharing.NONE));
     }
 
     private static TestFailoverStatus entered(TestStep step) {

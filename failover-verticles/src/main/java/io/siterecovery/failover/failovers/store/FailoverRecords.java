@@ -29,6 +29,7 @@ import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.Operation;
 import io.siterecovery.model.MalformedResource;
@@ -99,20 +100,14 @@ public final class FailoverRecords {
      */
     private static FailoverSpec effectiveSpec(
             FailoverSpec spec, @Nullable String requestedIn, ObjectMeta meta) {
-        return new FailoverSpec(
-                spec.protectionGroup(),
-                spec.protectionGroupNamespace() == null
-                        ? requestedIn
-                        : spec.protectionGroupNamespace(),
-                spec.targetCluster(),
-                spec.failoverType(),
-                spec.force(),
-                spec.reason(),
-                spec.dryRun(),
-                meta.deleting() || Boolean.TRUE.equals(spec.cancel()),
-                spec.partial(),
-                meta.generation() <= 1 ? spec.reprotect() : null,
-                spec.hold());
+        return FailoverSpecBuilder.builder(spec)
+                .protectionGroupNamespace(
+                        spec.protectionGroupNamespace() == null
+                                ? requestedIn
+                                : spec.protectionGroupNamespace())
+                .cancel(meta.deleting() || Boolean.TRUE.equals(spec.cancel()))
+                .reprotect(meta.generation() <= 1 ? spec.reprotect() : null)
+                .build();
     }
 
     private static FailoverState state(

@@ -32,6 +32,9 @@ import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.FailoverStatus.Operation;
 import io.siterecovery.model.FailoverStatus.Taints;
+import io.siterecovery.model.FailoverStatusBuilder;
+import io.siterecovery.model.FailoverStatusDataLossBuilder;
+import io.siterecovery.model.FailoverStatusOperationBuilder;
 import io.siterecovery.model.ManualCommand;
 import io.siterecovery.model.ResourceJson;
 import java.time.Duration;
@@ -62,51 +65,65 @@ final class FailoverStatuses {
         @Nullable Refusal refusal = refusalOf(next);
         boolean ended = next instanceof FailoverState.Finished;
         @Nullable DataLoss loss = loss(before, next, progress);
-        return new FailoverStatus(
-                stored.fact().meta().generation(),
-                phase(next),
-                ended ? phase(next) : next instanceof Pending ? "Pending" : "InProgress",
-                ended ? phase(next) : null,
-                ended ? null : step,
-                message(stored.order(), next, loss, remark(next, progress)),
-                before.startedAt() != null ? before.startedAt() : now,
-                ended ? now : null,
-                moved ? durations(before, stepSince, now) : before.durations(),
-                plan != null ? plan.source().name() : before.sourceCluster(),
-                plan != null ? plan.target().name() : before.targetCluster(),
-                members(before, next, progress),
-                loss,
-                new Operation(
-                        plan != null ? plan.group().toString() : was == null ? null : was.group(),
-                        moved || stepSince == null ? now : stepSince,
-                        deadline(next),
-                        progress.closedEpoch() != null
-                                ? progress.closedEpoch()
-                                : was == null ? null : was.closedEpoch(),
-                        proofFrom(next, was),
-                        next instanceof AwaitingOperator a ? a.commands() : null,
-                        rule(next, was),
-                        taints(next, was),
-                        waiting(next),
-                        refusal == null ? null : refusal.reason(),
-                        refusal == null ? null : refusal.summary(),
-                        leftBehind(plan, was),
-                        refusal == null || refusal.next().isEmpty() ? null : refusal.next(),
-                        refusal == null || refusal.details().isEmpty() ? null : refusal.details(),
-                        skippedNodes(next, was),
-                        recalled(plan, was)),
-                FailoverConditions.of(stored, next, progress, now),
-                result(stored.order(), next, loss),
-                orderedBy(before, progress),
-                heldSeconds(before, next, now),
-                progress.estimate(),
-                refusal == null ? null : refusal.message(),
-                taintConflict(refusal),
-                manualCommands(next, progress),
-                client(before, progress),
-                before.discardedBytes() != null
-                        ? before.discardedBytes()
-                        : progress.discardedBytes());
+        return FailoverStatusBuilder.builder()
+                .observedGeneration(stored.fact().meta().generation())
+                .phase(phase(next))
+                .status(ended ? phase(next) : next instanceof Pending ? "Pending" : "InProgress")
+                .state(ended ? phase(next) : null)
+                .step(ended ? null : step)
+                .message(message(stored.order(), next, loss, remark(next, progress)))
+                .startedAt(before.startedAt() != null ? before.startedAt() : now)
+                .finishedAt(ended ? now : null)
+                .durations(moved ? durations(before, stepSince, now) : before.durations())
+                .sourceCluster(plan != null ? plan.source().name() : before.sourceCluster())
+                .targetCluster(plan != null ? plan.target().name() : before.targetCluster())
+                .virtualMachines(members(before, next, progress))
+                .dataLoss(loss)
+                .operation(
+                        FailoverStatusOperationBuilder.builder()
+                                .group(
+                                        plan != null
+                                                ? plan.group().toString()
+                                                : was == null ? null : was.group())
+                                .stepSince(moved || stepSince == null ? now : stepSince)
+                                .deadline(deadline(next))
+                                .closedEpoch(
+                                        progress.closedEpoch() != null
+                                                ? progress.closedEpoch()
+                                                : was == null ? null : was.closedEpoch())
+                                .proofFrom(proofFrom(next, was))
+                                .commands(next instanceof AwaitingOperator a ? a.commands() : null)
+                                .rule(rule(next, was))
+                                .taints(taints(next, was))
+                                .waiting(waiting(next))
+                                .refusalReason(refusal == null ? null : refusal.reason())
+                                .refusalMessage(refusal == null ? null : refusal.summary())
+                                .leftBehind(leftBehind(plan, was))
+                                .refusalNext(
+                                        refusal == null || refusal.next().isEmpty()
+                                                ? null
+                                                : refusal.next())
+                                .refusalSeen(
+                                        refusal == null || refusal.details().isEmpty()
+                                                ? null
+                                                : refusal.details())
+                                .passedOver(skippedNodes(next, was))
+                                .recalled(recalled(plan, was))
+                                .build())
+                .conditions(FailoverConditions.of(stored, next, progress, now))
+                .result(result(stored.order(), next, loss))
+                .orderedBy(orderedBy(before, progress))
+                .heldSeconds(heldSeconds(before, next, now))
+                .estimate(progress.estimate())
+                .failure(refusal == null ? null : refusal.message())
+                .taintConflict(taintConflict(refusal))
+                .manualCommands(manualCommands(next, progress))
+                .forcedThrough(client(before, progress))
+                .discardedBytes(
+                        before.discardedBytes() != null
+                                ? before.discardedBytes()
+                                : progress.discardedBytes())
+                .build();
     }
 
     static @Nullable String client(FailoverStatus before, Progress progress) {
@@ -262,15 +279,18 @@ final class FailoverStatuses {
      * @param real false for a dry run, which leaves nothing to measure
      */
     private static DataLoss dataLoss(LossEstimate loss, boolean real) {
-        return new DataLoss(
-                loss.outcome().value(),
-                loss.bytes().orElse(null),
-                loss.inSyncAt().orElse(null),
-                loss.volumes(),
-                loss.countedBytes() == 0 ? null : loss.countedBytes(),
-                loss.lastContact().orElse(null),
-                real && loss.outcome() == LossEstimate.Outcome.UNKNOWN ? DataLoss.PENDING : null,
-                null);
+        return FailoverStatusDataLossBuilder.builder()
+                .verdict(loss.outcome().value())
+                .bytes(loss.bytes().orElse(null))
+                .since(loss.inSyncAt().orElse(null))
+                .volumes(loss.volumes())
+                .countedBytes(loss.countedBytes() == 0 ? null : loss.countedBytes())
+                .lastContact(loss.lastContact().orElse(null))
+                .measurement(
+                        real && loss.outcome() == LossEstimate.Outcome.UNKNOWN
+                                ? DataLoss.PENDING
+                                : null)
+                .build();
     }
 
     /** The message for a state, including the data loss and what is blocking progress. */

@@ -6,6 +6,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.MalformedResource;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
+import io.siterecovery.model.ProtectionGroupStatusLastTestBuilder;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
@@ -65,14 +66,19 @@ final class PastTests {
         return Optional.of(
                 new Ended(
                         GroupId.parse(status.group()),
-                        new LastTest(
-                                key.cluster() + "/" + key.namespace() + "/" + key.name(),
-                                status.result(),
-                                status.finishedAt(),
-                                status.result().equals("Succeeded") ? status.finishedAt() : null,
-                                status.message(),
-                                status.report() == null
-                                        ? null
-                                        : status.report().recoverySeconds())));
+                        ProtectionGroupStatusLastTestBuilder.builder()
+                                .name(key.cluster() + "/" + key.namespace() + "/" + key.name())
+                                .result(status.result())
+                                .finishedAt(status.finishedAt())
+                                .provenAt(
+                                        status.result().equals("Succeeded")
+                                                ? status.finishedAt()
+                                                : null)
+                                .message(status.message())
+                                .recoverySeconds(
+                                        status.report() == null
+                                                ? null
+                                                : status.report().recoverySeconds())
+                                .build()));
     }
 }

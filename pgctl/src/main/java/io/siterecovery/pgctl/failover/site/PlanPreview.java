@@ -8,6 +8,7 @@ import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.DataLosses;
 import io.siterecovery.model.DurationText;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.FailoverStatusDataLossBuilder;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
 import io.siterecovery.model.RecoveryRunSpec;
@@ -95,7 +96,7 @@ record PlanPreview(SitePreview site, SiteCatalog catalog, FailoverOptions option
 
     /** Empty if no data can be lost. */
     private static Optional<FailoverStatus.DataLoss> totalLoss(List<GroupPreview> groups) {
-        var unknown = new FailoverStatus.DataLoss("Unknown", null, null, null);
+        var unknown = FailoverStatusDataLossBuilder.builder().verdict("Unknown").build();
         List<FailoverStatus.DataLoss> losses =
                 dryRuns(groups.stream().filter(one -> one.mayLoseData(true)).toList()).stream()
                         .map(dryRun -> Objects.requireNonNullElse(dryRun.dataLoss(), unknown))

@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpecBuilder;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -206,21 +207,14 @@ public record GroupResolver(
         return new Definition(
                 at,
                 invalid.meta(),
-                new ProtectionGroupSpec(
-                        valid.virtualMachines(),
-                        now.desiredState(),
-                        valid.replicationPolicy(),
-                        now.paused(),
-                        valid.priority(),
-                        valid.driftPolicy(),
-                        now.vmPower(),
-                        now.testSchedule(),
-                        now.shutdown(),
-                        valid.selector(),
-                        valid.include(),
-                        valid.keepAddresses(),
-                        valid.dns(),
-                        now.rpoSeconds()));
+                ProtectionGroupSpecBuilder.builder(valid)
+                        .desiredState(now.desiredState())
+                        .paused(now.paused())
+                        .vmPower(now.vmPower())
+                        .testSchedule(now.testSchedule())
+                        .shutdown(now.shutdown())
+                        .rpoSeconds(now.rpoSeconds())
+                        .build());
     }
 
     /** After Kafka has lost its data, only the copy shows what an unreachable site has defined. */

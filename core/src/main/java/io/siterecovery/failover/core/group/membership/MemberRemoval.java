@@ -82,15 +82,6 @@ public final class MemberRemoval {
             boolean deploymentRemoved,
             Set<String> fencedNotRecovered) {
 
-        public Observed(
-                GroupObservation group,
-                Optional<Instant> deletedAt,
-                List<RemovedVm> removedVms,
-                Set<String> fencedAndGone,
-                boolean deploymentRemoved) {
-            this(group, deletedAt, removedVms, fencedAndGone, deploymentRemoved, Set.of());
-        }
-
         /** VMs that were not recovered and have since been removed from the spec. */
         Set<String> removedNotRecovered() {
             Set<String> left = new TreeSet<>();

@@ -5,7 +5,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.BootOrder;
-import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.UnprotectedVm;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,11 @@ public final class UnprotectedMembers {
         return Validation.asPrimary(
                         observed.site(site).orElseThrow().with(member -> member.name().equals(vm)),
                         _ -> false,
-                        BootOrder.of(List.of(new ProtectionGroupSpec.Member(vm, null, null, null))),
+                        BootOrder.of(
+                                List.of(
+                                        ProtectionGroupSpecMemberBuilder.builder()
+                                                .name(vm)
+                                                .build())),
                         new ReplicatedDisks(observed))
                 .faults()
                 .stream()

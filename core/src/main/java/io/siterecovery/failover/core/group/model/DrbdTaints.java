@@ -24,14 +24,7 @@ public record DrbdTaints(
     public static final DrbdTaints NONE = new DrbdTaints(false, Map.of());
 
     public DrbdTaints(boolean tolerated, Map<ClusterId, List<NodeTaint>> blocking) {
-        this(tolerated, blocking, Map.of());
-    }
-
-    public DrbdTaints(
-            boolean tolerated,
-            Map<ClusterId, List<NodeTaint>> blocking,
-            Map<ClusterId, AffectedGroups> otherGroups) {
-        this(tolerated, blocking, otherGroups, Set.of());
+        this(tolerated, blocking, Map.of(), Set.of());
     }
 
     /**

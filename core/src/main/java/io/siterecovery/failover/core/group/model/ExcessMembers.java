@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group.model;
 
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,13 +60,9 @@ public record ExcessMembers(Set<String> vms, int allowed, int has) {
         for (ProtectionGroupSpec.Member member : spec.virtualMachines()) {
             if (!vms.contains(member.name())) {
                 members.add(
-                        new ProtectionGroupSpec.Member(
-                                member.name(),
-                                member.namespace(),
-                                member.bootGroup(),
-                                waitedFor(member.dependsOn(), vms),
-                                member.readiness(),
-                                member.startTimeoutSeconds()));
+                        ProtectionGroupSpecMemberBuilder.builder(member)
+                                .dependsOn(waitedFor(member.dependsOn(), vms))
+                                .build());
             }
         }
         return spec.withVirtualMachines(members);

@@ -67,29 +67,8 @@ public sealed interface GroupEffect {
                 String name,
                 VirtualMachineFact seen,
                 FencingToken claim,
-                Power power,
-                Set<String> tolerates,
-                String switchedBack) {
-            this(cluster, name, seen, claim, power, tolerates, switchedBack, Means.SPEC);
-        }
-
-        public PatchVm(
-                ClusterId cluster,
-                String name,
-                VirtualMachineFact seen,
-                FencingToken claim,
                 Power power) {
-            this(cluster, name, seen, claim, power, Set.of());
-        }
-
-        public PatchVm(
-                ClusterId cluster,
-                String name,
-                VirtualMachineFact seen,
-                FencingToken claim,
-                Power power,
-                Set<String> tolerates) {
-            this(cluster, name, seen, claim, power, tolerates, "");
+            this(cluster, name, seen, claim, power, Set.of(), "", Means.SPEC);
         }
 
         /** Whether the write halts the VM. */

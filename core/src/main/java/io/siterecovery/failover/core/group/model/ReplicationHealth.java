@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Resync;
 import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
+import io.siterecovery.model.ProtectionGroupStatusVolumeStatusBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -207,30 +208,28 @@ public final class ReplicationHealth {
         Optional<String> disk = replicas.flatMap(r -> r.diskAt(local));
         Optional<PeerVolume> peer = replicas.flatMap(r -> r.reportedBy(local));
         VolumeStatus fresh =
-                new VolumeStatus(
-                        volume.pvc(),
-                        volume.resource().orElse(null),
-                        volume.number(),
-                        disk.orElse("Unknown"),
-                        peer.map(p -> p.peerDisk().raw()).orElse("Unknown"),
-                        peer.map(p -> p.replication().raw()).orElse("Unknown"),
-                        peer.map(PeerVolume::outOfSyncBytes)
-                                .map(ReplicationHealth::roundedUp)
-                                .orElse(null),
-                        now);
+                ProtectionGroupStatusVolumeStatusBuilder.builder()
+                        .pvc(volume.pvc())
+                        .drbdResource(volume.resource().orElse(null))
+                        .volume(volume.number())
+                        .localDisk(disk.orElse("Unknown"))
+                        .peerDisk(peer.map(p -> p.peerDisk().raw()).orElse("Unknown"))
+                        .replication(peer.map(p -> p.replication().raw()).orElse("Unknown"))
+                        .outOfSyncBytes(
+                                peer.map(PeerVolume::outOfSyncBytes)
+                                        .map(ReplicationHealth::roundedUp)
+                                        .orElse(null))
+                        .since(now)
+                        .build();
         return before.stream().filter(old -> sameBut(old, fresh)).findFirst().orElse(fresh);
     }
 
     private static boolean sameBut(VolumeStatus old, VolumeStatus fresh) {
-        return new VolumeStatus(
-                        old.pvc(),
-                        old.drbdResource(),
-                        old.volume(),
-                        old.localDisk(),
-                        old.peerDisk(),
-                        old.replication(),
-                        old.outOfSyncBytes(),
-                        fresh.since())
+        return ProtectionGroupStatusVolumeStatusBuilder.builder(old)
+                .since(fresh.since())
+                .standby(null)
+                .lastInSync(null)
+                .build()
                 .equals(fresh);
     }
 

@@ -142,7 +142,8 @@ public record IdleVms(GroupObservation seen) {
                                                 p.claim(),
                                                 p.power(),
                                                 p.tolerates(),
-                                                switchedBack(member)))
+                                                switchedBack(member),
+                                                GroupEffect.Means.SPEC))
                         .orElse(effect)
                 : effect;
     }

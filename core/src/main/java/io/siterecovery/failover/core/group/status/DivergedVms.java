@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.proof.Divergence;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
 import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import io.siterecovery.model.ProtectionGroupStatusDivergedDataBuilder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -92,13 +93,14 @@ public final class DivergedVms {
                         : observed.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         boolean growing = disks.stream().anyMatch(Divergence::isGrowing);
         return Optional.of(
-                new DivergedData(
-                        disks.getFirst().loser().cluster().name(),
-                        bytes(disks),
-                        since(disks),
-                        growing ? null : until,
-                        disks.stream().map(d -> d.loser().node()).distinct().toList(),
-                        ids));
+                ProtectionGroupStatusDivergedDataBuilder.builder()
+                        .cluster(disks.getFirst().loser().cluster().name())
+                        .bytes(bytes(disks))
+                        .since(since(disks))
+                        .until(growing ? null : until)
+                        .nodes(disks.stream().map(d -> d.loser().node()).distinct().toList())
+                        .ids(ids)
+                        .build());
     }
 
     private Optional<DivergedData> differing(String vm) {
@@ -110,13 +112,12 @@ public final class DivergedVms {
             return Optional.empty();
         }
         return Optional.of(
-                new DivergedData(
-                        links.getFirst().site().map(ClusterId::name).orElse("unknown"),
-                        links.stream().mapToLong(Difference::bytes).sum(),
-                        null,
-                        null,
-                        links.stream().map(d -> d.replica().name()).distinct().toList(),
-                        links.stream().map(Difference::id).toList()));
+                ProtectionGroupStatusDivergedDataBuilder.builder()
+                        .cluster(links.getFirst().site().map(ClusterId::name).orElse("unknown"))
+                        .bytes(links.stream().mapToLong(Difference::bytes).sum())
+                        .nodes(links.stream().map(d -> d.replica().name()).distinct().toList())
+                        .ids(links.stream().map(Difference::id).toList())
+                        .build());
     }
 
     /** Several replicas of one disk hold the same writes, so each disk counts once. */

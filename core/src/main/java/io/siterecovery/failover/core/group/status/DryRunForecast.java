@@ -14,9 +14,11 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.power.IdleVms;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus.Estimate;
 import io.siterecovery.model.FailoverStatus.Forecast;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
+import io.siterecovery.model.FailoverStatusMemberProgressBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,16 +97,12 @@ public final class DryRunForecast {
                 order.origin(),
                 order.originName(),
                 order.requestedAt(),
-                new FailoverSpec(
-                        spec.protectionGroup(),
-                        spec.protectionGroupNamespace(),
-                        spec.targetCluster(),
-                        spec.failoverType(),
-                        true,
-                        spec.reason(),
-                        true,
-                        spec.cancel(),
-                        spec.partial()),
+                FailoverSpecBuilder.builder(spec)
+                        .force(true)
+                        .dryRun(true)
+                        .reprotect(null)
+                        .hold(null)
+                        .build(),
                 order.restored());
     }
 
@@ -140,20 +138,24 @@ public final class DryRunForecast {
                         ? Forecast.AT_TARGET
                         : outcome(vm.name());
         Optional<String> skipped = whySkipped(requested, vm.name());
-        return new MemberProgress(
-                vm.name(),
-                target.cluster().name(),
-                skipped.isPresent() ? "LeftBehind" : vm.power() == Power.UP ? "Running" : "Stopped",
-                null,
-                whySkipped(confirmed, vm.name()).or(() -> skipped).orElse(null),
-                new Forecast(
-                        outcome,
-                        source.cluster().name(),
-                        staysOff ? true : null,
-                        arrived || staysOff || outcome.equals(Forecast.BLOCKED)
-                                ? null
-                                : Optional.ofNullable(warning(vm))
-                                        .orElse(ifSourceIsLost.get(vm.name()))));
+        return FailoverStatusMemberProgressBuilder.builder()
+                .name(vm.name())
+                .cluster(target.cluster().name())
+                .state(
+                        skipped.isPresent()
+                                ? "LeftBehind"
+                                : vm.power() == Power.UP ? "Running" : "Stopped")
+                .reason(whySkipped(confirmed, vm.name()).or(() -> skipped).orElse(null))
+                .forecast(
+                        new Forecast(
+                                outcome,
+                                source.cluster().name(),
+                                staysOff ? true : null,
+                                arrived || staysOff || outcome.equals(Forecast.BLOCKED)
+                                        ? null
+                                        : Optional.ofNullable(warning(vm))
+                                                .orElse(ifSourceIsLost.get(vm.name()))))
+                .build();
     }
 
     private boolean hasArrived(Member vm) {

@@ -39,6 +39,7 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import io.siterecovery.model.UnprotectedVm;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -120,19 +121,12 @@ public final class GroupReport {
             long generation,
             Instant now) {
         Condition failed = condition("ValidationFailed", "True", "InvalidConfiguration", why);
-        return new ProtectionGroupStatus(
-                        generation,
-                        "Failed",
-                        0,
-                        null,
-                        "unknown",
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
+        return ProtectionGroupStatusBuilder.builder()
+                .observedGeneration(generation)
+                .state("Failed")
+                .vmCount(0)
+                .currentState("unknown")
+                .conditions(
                         List.of(
                                 new Condition(
                                         failed.type(),
@@ -140,10 +134,9 @@ public final class GroupReport {
                                         failed.reason(),
                                         failed.message(),
                                         now,
-                                        generation)),
-                        null,
-                        null,
-                        unprotected.isEmpty() ? null : unprotected)
+                                        generation)))
+                .unprotected(unprotected.isEmpty() ? null : unprotected)
+                .build()
                 .withFindings(List.of(GroupFindings.invalid(group, why).withSince(now)));
     }
 
@@ -336,27 +329,29 @@ public final class GroupReport {
                 memberStatuses.of(site, validations.activeSite().orElse(site), before);
         DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
         ProtectionGroupStatus status =
-                new ProtectionGroupStatus(
-                        copy.meta().generation(),
-                        validation.faults().isEmpty() ? "Active" : "Failed",
-                        validation.validMembers(),
-                        replicationType(copy.spec()),
-                        memberStatuses.currentState(site),
-                        healthValue(health()),
-                        dataState(risk),
-                        warnings(validation),
-                        observed.activeSite().map(ClusterId::name).orElse(null),
-                        ownership.map(Ownership::epoch).orElse(null),
-                        members.isEmpty() ? null : members,
-                        risk,
-                        conditions(validation, before, copy.meta().generation()),
-                        tests.last().orElse(null),
-                        RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
-                        validations.unprotected(),
-                        observed.quorumClusterListed()
-                                ? observed.planStage().orElse(null)
-                                : before.planStage(),
-                        null);
+                ProtectionGroupStatusBuilder.builder()
+                        .observedGeneration(copy.meta().generation())
+                        .state(validation.faults().isEmpty() ? "Active" : "Failed")
+                        .vmCount(validation.validMembers())
+                        .replication(replicationType(copy.spec()))
+                        .currentState(memberStatuses.currentState(site))
+                        .replicationHealth(healthValue(health()))
+                        .syncState(dataState(risk))
+                        .warnings(warnings(validation))
+                        .activeCluster(observed.activeSite().map(ClusterId::name).orElse(null))
+                        .ownershipEpoch(ownership.map(Ownership::epoch).orElse(null))
+                        .virtualMachines(members.isEmpty() ? null : members)
+                        .dataAtRisk(risk)
+                        .conditions(conditions(validation, before, copy.meta().generation()))
+                        .lastTest(tests.last().orElse(null))
+                        .pastDataAtRisk(
+                                RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()))
+                        .unprotected(validations.unprotected())
+                        .planStage(
+                                observed.quorumClusterListed()
+                                        ? observed.planStage().orElse(null)
+                                        : before.planStage())
+                        .build();
         return status.withFindings(
                 GroupFindings.of(
                         new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),

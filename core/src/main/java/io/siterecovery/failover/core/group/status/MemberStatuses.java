@@ -18,6 +18,7 @@ import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
+import io.siterecovery.model.ProtectionGroupStatusMemberStatusBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -103,18 +104,20 @@ final class MemberStatuses {
         DivergedData oldDivergence =
                 before.stream().findFirst().map(MemberStatus::divergence).orElse(null);
         Optional<String> left = unmoved.why(member.name());
-        return new MemberStatus(
-                member.name(),
-                left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state,
-                left.or(() -> waiting.reason(member))
-                        .or(() -> availability.writeObstacle(site, member.name()))
-                        .orElse(reason(member, state, shared.replicas())),
-                volumes.isEmpty() ? null : volumes,
-                diverged.of(member.name(), oldDivergence).orElse(null),
-                shared.sizes().toStore(member.name()).orElse(null),
-                availability.of(shared.home(), member.name()),
-                shared.doubleRuns().get(member.name()),
-                shared.ranElsewhere().get(member.name()));
+        return ProtectionGroupStatusMemberStatusBuilder.builder()
+                .name(member.name())
+                .state(left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state)
+                .reason(
+                        left.or(() -> waiting.reason(member))
+                                .or(() -> availability.writeObstacle(site, member.name()))
+                                .orElse(reason(member, state, shared.replicas())))
+                .volumes(volumes.isEmpty() ? null : volumes)
+                .divergence(diverged.of(member.name(), oldDivergence).orElse(null))
+                .launcher(shared.sizes().toStore(member.name()).orElse(null))
+                .availability(availability.of(shared.home(), member.name()))
+                .ranAtBothSites(shared.doubleRuns().get(member.name()))
+                .ranElsewhereOn(shared.ranElsewhere().get(member.name()))
+                .build();
     }
 
     private VolumeStatus withStandby(VolumeStatus volume, @Nullable ResourceOutlook outlook) {

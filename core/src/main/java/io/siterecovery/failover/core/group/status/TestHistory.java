@@ -10,6 +10,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus.Estimate;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
+import io.siterecovery.model.ProtectionGroupStatusLastTestBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -50,15 +51,13 @@ public final class TestHistory {
                         .max(Instant::compareTo)
                         .orElse(null);
         LastTest earlier = later.equals(one) ? other : one;
-        return new LastTest(
-                later.name(),
-                later.result(),
-                later.finishedAt(),
-                proven,
-                later.message(),
-                later.recoverySeconds() == null
-                        ? earlier.recoverySeconds()
-                        : later.recoverySeconds());
+        return ProtectionGroupStatusLastTestBuilder.builder(later)
+                .provenAt(proven)
+                .recoverySeconds(
+                        later.recoverySeconds() == null
+                                ? earlier.recoverySeconds()
+                                : later.recoverySeconds())
+                .build();
     }
 
     /** For a group that has never failed over, the VM start time that a test has measured. */
