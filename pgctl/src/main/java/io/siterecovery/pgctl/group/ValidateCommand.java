@@ -111,24 +111,20 @@ public final class ValidateCommand implements Callable<Integer> {
     }
 
     private static boolean members(Terminal terminal, Group group) {
-        String faults =
-                group.is(Group.INVALID)
-                        ? group.condition(Group.INVALID).map(Condition::message).orElse("")
-                        : "";
-        boolean bound = !faults.matches("(?s).*(not Bound|Pending|Lost).*");
-        boolean replicated =
-                !faults.matches("(?s).*([Ss]torage class|placementCount|provisioner).*");
+        boolean valid =
+                validation(
+                        terminal,
+                        group,
+                        "VMs exist and are valid",
+                        "PVCs are bound",
+                        "Geo-replication enabled (placementCount >= 2)");
         boolean healthy = group.isReplicationHealthy();
-        check(terminal, faults.isEmpty() || !bound || !replicated, "VMs exist and are valid");
-        check(terminal, bound, "PVCs are bound");
-        check(terminal, replicated, "Geo-replication enabled (placementCount >= 2)");
         check(terminal, healthy, "DRBD resources healthy");
-        faults.lines().forEach(fault -> terminal.sentence("  ", "  ", fault));
         if (!healthy) {
             group.condition("ReplicationHealthy")
                     .ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
         }
-        return faults.isEmpty() && healthy;
+        return valid && healthy;
     }
 
     private static boolean syncedResources(Terminal terminal, Group group) {
@@ -136,15 +132,7 @@ public final class ValidateCommand implements Callable<Integer> {
         for (String what : List.of("VM", "PVC", "PV")) {
             check(terminal, synced, what + " definitions exist");
         }
-        String faults =
-                group.is(Group.INVALID)
-                        ? group.condition(Group.INVALID).map(Condition::message).orElse("")
-                        : "";
-        check(
-                terminal,
-                !faults.matches("(?s).*([Ss]torage class|placementCount|provisioner).*"),
-                "Storage class supports geo-replication");
-        faults.lines().forEach(fault -> terminal.sentence("  ", "  ", fault));
+        boolean valid = validation(terminal, group, "Storage class supports geo-replication");
         if (!synced) {
             group.condition(Group.SYNCED)
                     .ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
@@ -154,7 +142,20 @@ public final class ValidateCommand implements Callable<Integer> {
                             + " -n "
                             + group.namespace());
         }
-        return synced && faults.isEmpty();
+        return synced && valid;
+    }
+
+    /** One condition covers all these checks, so none is shown as passed if it reports a fault. */
+    private static boolean validation(Terminal terminal, Group group, String... checks) {
+        if (group.is(Group.INVALID)) {
+            terminal.failure("Validation failed");
+            group.condition(Group.INVALID).stream()
+                    .flatMap(faults -> faults.message().lines())
+                    .forEach(fault -> terminal.sentence("  ", "  ", fault));
+            return false;
+        }
+        List.of(checks).forEach(terminal::success);
+        return true;
     }
 
     private static void check(Terminal terminal, boolean passed, String what) {

@@ -5,6 +5,7 @@ import static io.siterecovery.pgctl.resource.LenientRecords.orEmpty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.TestFailoverStatus;
@@ -257,7 +258,7 @@ final class VerifyChecks {
             return VerifyState.DONE;
         }
         String replication = group.message("ReplicationHealthy");
-        if (replication.contains("Connecting")) {
+        if (isDisconnected(group)) {
             return new Blocked("the replicas do not connect: " + replication + PORTS);
         }
         return group.isResyncing()
@@ -269,6 +270,18 @@ final class VerifyChecks {
                                         group.isReady()
                                                 ? replication
                                                 : group.message(Group.READY)));
+    }
+
+    private static boolean isDisconnected(Group group) {
+        List<MemberStatus> vms =
+                Objects.requireNonNullElse(group.status().virtualMachines(), List.of());
+        return "Degraded".equals(group.status().replicationHealth())
+                && vms.stream()
+                        .flatMap(vm -> vm.volumes() == null ? Stream.of() : vm.volumes().stream())
+                        .anyMatch(
+                                disk ->
+                                        "Off".equals(disk.replication())
+                                                || "Unknown".equals(disk.replication()));
     }
 
     static VerifyState test(JsonNode test) {
