@@ -288,14 +288,27 @@ public record ProtectionGroupSpec(
                                             + "longest of their timeouts.",
                             min = 1,
                             max = 86_400)
-                    @Nullable Integer startTimeoutSeconds) {
+                    @Nullable Integer startTimeoutSeconds,
+            @Schema(
+                            "Lets a stopped group shut this VM down when you add it. By default, a running VM stays unprotected until you stop it or start the group.")
+                    @Nullable Boolean stopOnJoin) {
+
+        public Member(
+                String name,
+                @Nullable String namespace,
+                @Nullable Integer bootGroup,
+                @Nullable List<String> dependsOn,
+                @Nullable String readiness,
+                @Nullable Integer startTimeoutSeconds) {
+            this(name, namespace, bootGroup, dependsOn, readiness, startTimeoutSeconds, null);
+        }
 
         public Member(
                 String name,
                 @Nullable String namespace,
                 @Nullable Integer bootGroup,
                 @Nullable List<String> dependsOn) {
-            this(name, namespace, bootGroup, dependsOn, null, null);
+            this(name, namespace, bootGroup, dependsOn, null, null, null);
         }
 
         /** The same member in the given namespace. */

@@ -93,8 +93,13 @@ function GroupWizard({
     spec.vmPower === 'Owner' || spec.desiredState === 'stopped'
       ? []
       : vms.filter((vm) => vm.power === 'Stopped').map((vm) => vm.name);
-  const stopping =
+  // A running VM that is added to an existing group does not join while that group is stopped.
+  const isAdded = (vm: string) =>
+    stored?.object.spec.virtualMachines?.every((member) => member.name !== vm) ?? !!stored;
+  const running =
     spec.desiredState === 'stopped' ? vms.filter((vm) => vm.power === 'Running').map((vm) => vm.name) : [];
+  const stopping = running.filter((vm) => !isAdded(vm));
+  const waiting = running.filter(isAdded);
   const change = (changes: Partial<GroupSpec>) => {
     setSpec({ ...spec, ...changes });
     save.reset();
@@ -195,6 +200,12 @@ function GroupWizard({
           )}
           {starting.length > 0 && <Notice tone="warning" title={`These VMs will be started: ${someOf(starting)}`} />}
           {stopping.length > 0 && <Notice tone="warning" title={`These VMs will be stopped: ${someOf(stopping)}`} />}
+          {waiting.length > 0 && (
+            <Notice
+              tone="warning"
+              title={`These VMs stay unprotected until you stop them or start the group: ${someOf(waiting)}`}
+            />
+          )}
           <Facts
             isHorizontal
             items={{

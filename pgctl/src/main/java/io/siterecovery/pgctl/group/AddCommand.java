@@ -73,7 +73,8 @@ public final class AddCommand implements Callable<Integer> {
         if ((options.dryRun || !powerChanges.isEmpty()) && !options.confirmed()) {
             return options.unconfirmed();
         }
-        targets.forEach(target -> target.edit(spec -> add(spec, vms)));
+        boolean confirmedStop = !powerChanges.isEmpty() && !group.current().group().shouldRun();
+        targets.forEach(target -> target.edit(spec -> add(spec, vms, confirmedStop)));
         return awaitProtection(group.name(), vms);
     }
 
@@ -182,7 +183,7 @@ public final class AddCommand implements Callable<Integer> {
                         .formatted(vm));
     }
 
-    private static void add(ObjectNode spec, List<String> vms) {
+    private static void add(ObjectNode spec, List<String> vms, boolean confirmedStop) {
         ArrayNode list = spec.withArray("/virtualMachines");
         JsonNode namespace = list.path(0).path("namespace");
         for (String vm : vms) {
@@ -190,6 +191,9 @@ public final class AddCommand implements Callable<Integer> {
                 ObjectNode member = list.addObject().put("name", vm);
                 if (namespace.isTextual()) {
                     member.set("namespace", namespace);
+                }
+                if (confirmedStop) {
+                    member.put("stopOnJoin", true);
                 }
             }
         }

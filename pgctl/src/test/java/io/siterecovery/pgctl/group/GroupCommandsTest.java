@@ -233,6 +233,10 @@ class GroupCommandsTest {
 
         assertThat(clusters.printed()).contains("cache will be shut down");
         assertThat(clusters.writes).isEmpty();
+
+        add("cache", "--yes", "--timeout", "0");
+
+        assertThat(original.at("/spec/virtualMachines/2/stopOnJoin").asBoolean()).isTrue();
     }
 
     @Test

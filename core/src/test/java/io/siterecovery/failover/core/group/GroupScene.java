@@ -55,6 +55,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import java.time.Duration;
@@ -88,6 +89,7 @@ public abstract class GroupScene {
     Optional<Operation> operation = Optional.empty();
     String desired = "running";
     @Nullable String shutdown;
+    @Nullable Boolean stopOnJoin;
     String placementCount = "2";
     String driver = "linstor.csi.linbit.com";
     @Nullable String vmPower;
@@ -184,7 +186,11 @@ public abstract class GroupScene {
 
     ProtectionGroupSpec spec(String desiredState) {
         return new ProtectionGroupSpec(
-                List.of(new ProtectionGroupSpec.Member("vm", null, null, null)),
+                List.of(
+                        ProtectionGroupSpecMemberBuilder.builder()
+                                .name("vm")
+                                .stopOnJoin(stopOnJoin)
+                                .build()),
                 desiredState,
                 null,
                 paused,

@@ -132,6 +132,15 @@ class PendingMembersTest extends GroupScene {
     }
 
     @Test
+    void consent_to_a_stop_applies_only_at_the_active_site() {
+        stopOnJoin = true;
+        assertThat(pending().vms()).containsEntry("vm", TARGET);
+
+        addToStoppedGroup();
+        assertThat(pending().vms()).isEmpty();
+    }
+
+    @Test
     void a_stopped_group_fails_over_without_it_unless_its_site_is_lost() {
         addToStoppedGroup();
         Ownership moving =

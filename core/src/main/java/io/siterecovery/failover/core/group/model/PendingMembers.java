@@ -90,7 +90,7 @@ public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSit
         }
 
         boolean waitsAtActive() {
-            if (isFencedAt(site) || !runs(vm(), namesake()) || !isNew()) {
+            if (isFencedAt(site) || !runs(vm(), namesake()) || !isNew() || mayBeStopped()) {
                 return false;
             }
             // The status also lacks a VM that joined just before the group was asked to stop.
@@ -112,6 +112,12 @@ public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSit
                                             || s.virtualMachines().stream()
                                                     .noneMatch(m -> m.name().equals(name)))
                     .isPresent();
+        }
+
+        private boolean mayBeStopped() {
+            return site.object().stream()
+                    .flatMap(object -> object.spec().virtualMachines().stream())
+                    .anyMatch(vm -> vm.name().equals(name) && Boolean.TRUE.equals(vm.stopOnJoin()));
         }
 
         private boolean hasToken() {
