@@ -211,18 +211,18 @@ final class ClusterWatch {
         if (kind == WatchedKind.VOLUME_ATTACHMENT) {
             unattributed.clear();
         }
-        OneKind follower = new OneKind(kind);
+        OneKind handler = new OneKind(kind);
         if (common != null && kind.isCommon()) {
-            watches.put(kind, List.of(common.subscribe(kind, cluster, follower)));
+            watches.put(kind, List.of(common.subscribe(kind, cluster, handler)));
             return;
         }
         if (!kind.resource().namespaced()
                 || namespaces.isEmpty()
                 || namespaces.size() > MAX_NAMESPACES) {
-            watches.put(kind, List.of(startWatch(kind, null, follower)));
+            watches.put(kind, List.of(startWatch(kind, null, handler)));
             return;
         }
-        MultiNamespaceWatch parts = new MultiNamespaceWatch(follower);
+        MultiNamespaceWatch parts = new MultiNamespaceWatch(handler);
         Map<String, Keeper> each = new LinkedHashMap<>();
         namespaces.forEach(namespace -> each.put(namespace, parts.part(namespace)));
         List<Watch> all = new ArrayList<>();
@@ -230,8 +230,8 @@ final class ClusterWatch {
         watches.put(kind, all);
     }
 
-    private Watch startWatch(WatchedKind kind, @Nullable String namespace, Keeper follower) {
-        return cluster.follow(kind.resource(), namespace, selector(kind), follower);
+    private Watch startWatch(WatchedKind kind, @Nullable String namespace, Keeper handler) {
+        return cluster.follow(kind.resource(), namespace, selector(kind), handler);
     }
 
     private static Selector selector(WatchedKind kind) {

@@ -174,22 +174,22 @@ final class ReachabilityMonitor {
     }
 
     private void update(Optional<Throwable> thrown) {
-        boolean answers = thrown.isEmpty();
+        boolean responds = thrown.isEmpty();
         Optional<String> rejection = thrown.flatMap(CredentialRejection::of);
         String error = rejection.or(() -> thrown.map(ReachabilityMonitor::message)).orElse("");
         // A server that rejected our credential was up, so the outage starts only after that.
         if (reachable.isEmpty()
-                || reachable.get() != answers
+                || reachable.get() != responds
                 || rejected != rejection.isPresent()) {
             since = tenant.clock().instant();
             LOG.atInfo()
                     .addKeyValue("tenant", tenant.tenant().name())
                     .addKeyValue("cluster", cluster.name())
-                    .addKeyValue("reachable", answers)
+                    .addKeyValue("reachable", responds)
                     .addKeyValue("reason", error)
                     .log("cluster reachability changed");
         }
-        reachable = Optional.of(answers);
+        reachable = Optional.of(responds);
         rejected = rejection.isPresent();
         probed = true;
         failure = error;

@@ -190,8 +190,8 @@ final class SiteStates extends VerticleBase {
     private void changed(NodeResource at, long offset) {
         Disk disk = disks.get(at.resource());
         if (disk != null) {
-            for (Listener follower : disk.subscribers()) {
-                follower.changed(at, offset);
+            for (Listener listener : disk.subscribers()) {
+                listener.changed(at, offset);
             }
         }
     }

@@ -19,7 +19,7 @@ class CommonFactsTest {
     private final CommonFacts facts = new CommonFacts();
 
     @Test
-    void a_listing_names_only_volumes_with_a_claim_in_the_given_namespaces() {
+    void a_listing_names_only_volumes_with_a_pvc_in_the_given_namespaces() {
         facts.put("a", volume("ours"));
         facts.put("b", volume("theirs"));
         facts.put("c", volume(null));

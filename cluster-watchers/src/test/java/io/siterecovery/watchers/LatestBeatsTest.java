@@ -21,7 +21,7 @@ class LatestBeatsTest {
 
     @Test
     void of_waiting_heartbeats_only_the_latest_is_delivered() {
-        Map<String, RoutedBeat> latest = Map.of("n1", beat(2));
+        Map<String, RoutedBeat> latest = Map.of("n1", heartbeat(2));
         heartbeats.add(FIRST);
         heartbeats.add(latest);
         run();
@@ -33,7 +33,7 @@ class LatestBeatsTest {
 
     @Test
     void a_heartbeat_does_not_overtake_the_state_that_it_confirms() {
-        Map<String, RoutedBeat> confirming = Map.of("n1", beat(2));
+        Map<String, RoutedBeat> confirming = Map.of("n1", heartbeat(2));
         heartbeats.add(FIRST);
         tenant.add(() -> received.add("state"));
         heartbeats.stateFollows();
@@ -42,7 +42,7 @@ class LatestBeatsTest {
         assertThat(received).containsExactly(FIRST, "state", confirming);
     }
 
-    private static RoutedBeat beat(long offset) {
+    private static RoutedBeat heartbeat(long offset) {
         return new RoutedBeat(offset, Instant.EPOCH, "run", offset, true, null, null);
     }
 

@@ -41,21 +41,22 @@ final class AgentEnvironment {
     }
 
     private AgentConfig config() throws Refused {
-        String node = required(Setting.NODE_NAME);
-        String cluster = required(Setting.CLUSTER_NAME);
-        String site = required(Setting.SITE_ID);
+        String node = required(AgentSetting.NODE_NAME);
+        String cluster = required(AgentSetting.CLUSTER_NAME);
+        String site = required(AgentSetting.SITE_ID);
         Map<String, String> kafka = kafka();
         List<String> drbdsetup = drbdsetup(environment);
         List<String> drbdadm = drbdadm(environment, drbdsetup);
-        Duration statistics = seconds(Setting.STATISTICS_INTERVAL, AgentConfig.STATISTICS_INTERVAL);
-        Duration heartbeat = seconds(Setting.BEAT_INTERVAL, AgentConfig.BEAT_INTERVAL);
+        Duration statistics =
+                seconds(AgentSetting.STATISTICS_INTERVAL, AgentConfig.STATISTICS_INTERVAL);
+        Duration heartbeat = seconds(AgentSetting.BEAT_INTERVAL, AgentConfig.BEAT_INTERVAL);
         String server = apiServer();
-        boolean taint = isOn(Setting.STARTUP_TAINT, !server.isEmpty(), server);
-        boolean actions = isOn(Setting.DRBD_ACTIONS, false, server);
+        boolean taint = isOn(AgentSetting.STARTUP_TAINT, !server.isEmpty(), server);
+        boolean actions = isOn(AgentSetting.DRBD_ACTIONS, false, server);
         Optional<KubernetesAccess> kubernetes =
                 taint || actions ? kubernetes(server) : Optional.empty();
-        Duration limit = seconds(Setting.NOT_READY_TIMEOUT, AgentConfig.NOT_READY_LIMIT);
-        Duration gone = seconds(Setting.NODE_GONE_AFTER, AgentConfig.GONE_AFTER);
+        Duration limit = seconds(AgentSetting.NOT_READY_TIMEOUT, AgentConfig.NOT_READY_LIMIT);
+        Duration gone = seconds(AgentSetting.NODE_GONE_AFTER, AgentConfig.GONE_AFTER);
         if (!faults.isEmpty()) {
             throw new Refused(faults);
         }
@@ -93,11 +94,11 @@ final class AgentEnvironment {
                                 .formatted(
                                         host.contains(":") ? "[" + host + "]" : host,
                                         environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
-        return optional(Setting.KUBERNETES_API_SERVER, inCluster);
+        return optional(AgentSetting.KUBERNETES_API_SERVER, inCluster);
     }
 
     /** Reads the switch of a feature that needs the API server. */
-    private boolean isOn(Setting name, boolean fallback, String server) {
+    private boolean isOn(AgentSetting name, boolean fallback, String server) {
         String value = optional(name, fallback ? "on" : "off");
         if (!value.equals("on") && !value.equals("off")) {
             faults.add(name + " must be on or off, not " + value);
@@ -114,10 +115,14 @@ final class AgentEnvironment {
             return Optional.of(
                     new KubernetesAccess(
                             new URI(server),
-                            file(Setting.KUBERNETES_TOKEN_FILE, SERVICE_ACCOUNT.resolve("token")),
-                            file(Setting.KUBERNETES_CA_FILE, SERVICE_ACCOUNT.resolve("ca.crt")),
-                            file(Setting.KUBERNETES_CLIENT_CERTIFICATE_FILE, null),
-                            file(Setting.KUBERNETES_CLIENT_KEY_FILE, null)));
+                            file(
+                                    AgentSetting.KUBERNETES_TOKEN_FILE,
+                                    SERVICE_ACCOUNT.resolve("token")),
+                            file(
+                                    AgentSetting.KUBERNETES_CA_FILE,
+                                    SERVICE_ACCOUNT.resolve("ca.crt")),
+                            file(AgentSetting.KUBERNETES_CLIENT_CERTIFICATE_FILE, null),
+                            file(AgentSetting.KUBERNETES_CLIENT_KEY_FILE, null)));
         } catch (URISyntaxException e) {
             faults.add("KUBERNETES_API_SERVER is not a valid URL: " + server);
             return Optional.empty();
@@ -125,7 +130,7 @@ final class AgentEnvironment {
     }
 
     /** A file that is set must be readable. The default is used only if it exists. */
-    private Optional<Path> file(Setting name, @Nullable Path usual) {
+    private Optional<Path> file(AgentSetting name, @Nullable Path usual) {
         String set = optional(name, "");
         if (set.isEmpty()) {
             return Optional.ofNullable(usual).filter(Files::isReadable);
@@ -142,7 +147,7 @@ final class AgentEnvironment {
         String brokers = brokers(login.get(KafkaLogin.BROKERS));
         String protocol =
                 optional(
-                        Setting.KAFKA_SECURITY_PROTOCOL,
+                        AgentSetting.KAFKA_SECURITY_PROTOCOL,
                         login.getOrDefault(KafkaLogin.PROTOCOL, "SASL_SSL"));
         if (!KafkaLogin.PROTOCOLS.contains(protocol)) {
             faults.add(
@@ -153,13 +158,15 @@ final class AgentEnvironment {
         login.put(
                 KafkaLogin.MECHANISM,
                 optional(
-                        Setting.KAFKA_SASL_MECHANISM,
+                        AgentSetting.KAFKA_SASL_MECHANISM,
                         login.getOrDefault(KafkaLogin.MECHANISM, KafkaLogin.USUAL_MECHANISM)));
         if (KafkaLogin.hasPassword(protocol)) {
-            login.put(KafkaLogin.USER, setting(Setting.KAFKA_USERNAME, login.get(KafkaLogin.USER)));
+            login.put(
+                    KafkaLogin.USER,
+                    setting(AgentSetting.KAFKA_USERNAME, login.get(KafkaLogin.USER)));
             login.put(KafkaLogin.PASSWORD, password(login.get(KafkaLogin.PASSWORD)));
         }
-        file(Setting.KAFKA_CA_FILE, null)
+        file(AgentSetting.KAFKA_CA_FILE, null)
                 .ifPresent(file -> login.put(KafkaLogin.AUTHORITY, text(file)));
         faults.addAll(KafkaLogin.faults(login));
         if (!faults.isEmpty()) {
@@ -171,7 +178,7 @@ final class AgentEnvironment {
     }
 
     private Map<String, String> loginFiles() {
-        String folder = optional(Setting.KAFKA_LOGIN_DIR, "");
+        String folder = optional(AgentSetting.KAFKA_LOGIN_DIR, "");
         try {
             return folder.isEmpty() ? new HashMap<>() : KafkaLogin.read(Path.of(folder));
         } catch (IOException e) {
@@ -181,7 +188,7 @@ final class AgentEnvironment {
     }
 
     private String brokers(@Nullable String found) {
-        String brokers = setting(Setting.KAFKA_BOOTSTRAP_SERVERS, found);
+        String brokers = setting(AgentSetting.KAFKA_BOOTSTRAP_SERVERS, found);
         for (String broker : brokers.split(",", -1)) {
             if (!brokers.isEmpty() && !broker.strip().matches("\\S+:[0-9]{1,5}")) {
                 faults.add(
@@ -193,8 +200,8 @@ final class AgentEnvironment {
     }
 
     private String password(@Nullable String found) {
-        String file = environment.get(Setting.KAFKA_PASSWORD_FILE.name());
-        return file == null ? setting(Setting.KAFKA_PASSWORD, found) : text(Path.of(file));
+        String file = environment.get(AgentSetting.KAFKA_PASSWORD_FILE.name());
+        return file == null ? setting(AgentSetting.KAFKA_PASSWORD, found) : text(Path.of(file));
     }
 
     private String text(Path file) {
@@ -207,11 +214,11 @@ final class AgentEnvironment {
     }
 
     /** A setting that is required unless the login directory provides it. */
-    private String setting(Setting name, @Nullable String found) {
+    private String setting(AgentSetting name, @Nullable String found) {
         return found == null ? required(name) : optional(name, found);
     }
 
-    private String required(Setting name) {
+    private String required(AgentSetting name) {
         String value = environment.get(name.name());
         if (value == null || value.isBlank()) {
             faults.add(name + " is not set");
@@ -220,23 +227,24 @@ final class AgentEnvironment {
         return value;
     }
 
-    private String optional(Setting name, String fallback) {
+    private String optional(AgentSetting name, String fallback) {
         return optional(environment, name, fallback);
     }
 
-    private static String optional(Map<String, String> environment, Setting name, String fallback) {
+    private static String optional(
+            Map<String, String> environment, AgentSetting name, String fallback) {
         String value = environment.get(name.name());
         return value == null || value.isBlank() ? fallback : value;
     }
 
     static List<String> drbdsetup(Map<String, String> environment) {
-        return splitArguments(optional(environment, Setting.DRBDSETUP, "drbdsetup"));
+        return splitArguments(optional(environment, AgentSetting.DRBDSETUP, "drbdsetup"));
     }
 
     /** The command for drbdadm; empty if it is not known. */
     static List<String> drbdadm(Map<String, String> environment, List<String> drbdsetup) {
-        return environment.containsKey(Setting.DRBDADM.name())
-                ? splitArguments(optional(environment, Setting.DRBDADM, ""))
+        return environment.containsKey(AgentSetting.DRBDADM.name())
+                ? splitArguments(optional(environment, AgentSetting.DRBDADM, ""))
                 : AgentConfig.drbdadmBeside(drbdsetup);
     }
 
@@ -244,7 +252,7 @@ final class AgentEnvironment {
         return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+", -1));
     }
 
-    private Duration seconds(Setting name, Duration fallback) {
+    private Duration seconds(AgentSetting name, Duration fallback) {
         @Nullable String value = environment.get(name.name());
         if (value == null) {
             return fallback;

@@ -116,10 +116,11 @@ public final class AgentMain {
                 run is configured with these environment variables (status uses DRBDSETUP and DRBDADM):
 
                 """);
-        int name = width(Arrays.stream(Setting.values()).map(Setting::name).toList());
-        int fallback = width(Arrays.stream(Setting.values()).map(Setting::fallback).toList());
+        int name = width(Arrays.stream(AgentSetting.values()).map(AgentSetting::name).toList());
+        int fallback =
+                width(Arrays.stream(AgentSetting.values()).map(AgentSetting::fallback).toList());
         String line = "  %-" + name + "s  %-" + fallback + "s  %s%n";
-        for (Setting setting : Setting.values()) {
+        for (AgentSetting setting : AgentSetting.values()) {
             help.append(line.formatted(setting.name(), setting.fallback(), setting.meaning()));
         }
         return help.toString();

@@ -65,13 +65,13 @@ final class AotTraining {
     public static void main(String[] arguments)
             throws AgentEnvironment.Refused, IOException, InterruptedException {
         Path dir = Files.createTempDirectory("drbd-agent-training");
-        Path said = Files.writeString(dir.resolve("said"), EVENTS);
+        Path output = Files.writeString(dir.resolve("said"), EVENTS);
         Files.writeString(dir.resolve("show"), OPTIONS);
         Files.writeString(dir.resolve("versions"), VERSIONS);
         Path drbdsetup = Files.writeString(dir.resolve("drbdsetup"), DRBDSETUP);
         PrintStream nowhere =
                 new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        new AgentMain(Map.of(), nowhere, nowhere).run(List.of("replay", said.toString()));
+        new AgentMain(Map.of(), nowhere, nowhere).run(List.of("replay", output.toString()));
         DrbdAgent agent =
                 new DrbdAgent(
                         AgentEnvironment.read(

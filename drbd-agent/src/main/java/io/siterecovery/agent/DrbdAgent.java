@@ -39,7 +39,7 @@ public final class DrbdAgent implements AutoCloseable {
 
     private final AgentConfig config;
     private final AgentLoop loop;
-    private final Commands commands;
+    private final CommandRunner commands;
     private final SiteTopic topic;
     private final UnparsedLines unparsed = new UnparsedLines();
     private final StreamSupervisor supervisor;
@@ -63,7 +63,7 @@ public final class DrbdAgent implements AutoCloseable {
     public DrbdAgent(AgentConfig config) {
         this.config = config;
         this.loop = new AgentLoop("drbd-agent-" + config.node(), this::failed);
-        this.commands = new Commands("drbd-commands-" + config.node(), loop);
+        this.commands = new CommandRunner("drbd-commands-" + config.node(), loop);
         this.topic = new SiteTopic(config);
         this.supervisor =
                 new StreamSupervisor(
@@ -85,7 +85,7 @@ public final class DrbdAgent implements AutoCloseable {
         this.heartbeats =
                 new HeartbeatSchedule(
                         InstantSource.system(),
-                        config.beatInterval(),
+                        config.heartbeatInterval(),
                         publisher::mayBeAwaited,
                         loop::later,
                         publisher::sendHeartbeat);

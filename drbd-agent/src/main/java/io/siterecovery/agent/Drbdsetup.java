@@ -67,7 +67,7 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
             try (InputStream output = process.getInputStream()) {
                 process.getOutputStream().close();
                 if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                    Commands.kill(process);
+                    CommandRunner.kill(process);
                     throw new Failure(
                             arguments, "timed out after " + timeout.toSeconds() + " s", true);
                 }

@@ -9,17 +9,17 @@ import java.util.stream.Stream;
 final class GenerationPoller {
 
     private final AgentConfig config;
-    private final Commands commands;
-    private final Runnable answered;
+    private final CommandRunner commands;
+    private final Runnable onResponse;
     private boolean running;
 
     /**
-     * @param answered called when the view has new values; it must call {@link #poll} again
+     * @param onResponse called when the view has new values; it must call {@link #poll} again
      */
-    GenerationPoller(AgentConfig config, Commands commands, Runnable answered) {
+    GenerationPoller(AgentConfig config, CommandRunner commands, Runnable onResponse) {
         this.config = config;
         this.commands = commands;
-        this.answered = answered;
+        this.onResponse = onResponse;
     }
 
     void poll(NodeView view) {
@@ -34,10 +34,10 @@ final class GenerationPoller {
                     running = false;
                     view.generationRead(
                             due.get(),
-                            output.filter(Commands.Output::succeeded)
-                                    .map(Commands.Output::stdout)
+                            output.filter(CommandRunner.Output::succeeded)
+                                    .map(CommandRunner.Output::stdout)
                                     .orElse(""));
-                    answered.run();
+                    onResponse.run();
                 });
     }
 }

@@ -118,18 +118,18 @@ final class KubernetesCalls {
                                     ? ""
                                     : "&continue="
                                             + URLEncoder.encode(next, StandardCharsets.UTF_8));
-            Response answer = metadataOnly ? listMetadata(query) : get(query);
-            if (answer.status() == 403 || answer.status() == 404) {
+            Response response = metadataOnly ? listMetadata(query) : get(query);
+            if (response.status() == 403 || response.status() == 404) {
                 throw new NotListable(
-                        "GET " + path + " returned " + answer.reason(), answer.status());
+                        "GET " + path + " returned " + response.reason(), response.status());
             }
-            if (!answer.succeeded() || !answer.body().has("items")) {
-                throw new IOException("GET " + path + " returned " + answer.reason());
+            if (!response.succeeded() || !response.body().has("items")) {
+                throw new IOException("GET " + path + " returned " + response.reason());
             }
-            if (answer.body().path("items").valueStream().anyMatch(matches)) {
+            if (response.body().path("items").valueStream().anyMatch(matches)) {
                 return true;
             }
-            next = answer.body().at("/metadata/continue").asText();
+            next = response.body().at("/metadata/continue").asText();
             if (next.isEmpty()) {
                 return false;
             }

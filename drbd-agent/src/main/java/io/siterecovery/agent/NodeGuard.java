@@ -141,16 +141,16 @@ final class NodeGuard implements AutoCloseable {
     }
 
     private void reconcile() {
-        DesiredState wish = readiness.decide(Instant.now());
-        wish.warning().ifPresent(warning -> unsent = warning);
+        DesiredState desired = readiness.decide(Instant.now());
+        desired.warning().ifPresent(warning -> unsent = warning);
         boolean askForRelease =
                 readiness.awaitsRelease()
                         && Instant.now().isAfter(lastRead.plus(RELEASE_POLL_INTERVAL));
         boolean same =
                 done != null
-                        && done.tainted() == wish.tainted()
-                        && (wish.primaries().isEmpty()
-                                || wish.primaries().equals(done.primaries()));
+                        && done.tainted() == desired.tainted()
+                        && (desired.primaries().isEmpty()
+                                || desired.primaries().equals(done.primaries()));
         // The taint comes before anything else.
         Set<String> unknownPeers = done == null ? Set.of() : readiness.unknownPeers();
         boolean survey = readiness.needsSurvey(Instant.now());
@@ -175,7 +175,7 @@ final class NodeGuard implements AutoCloseable {
         }
         Warning warning = unsent;
         boolean isFirstRead = done == null;
-        call(() -> applyToNode(wish, warning, isFirstRead), warning);
+        call(() -> applyToNode(desired, warning, isFirstRead), warning);
     }
 
     private void call(Supplier<Outcome> work, @Nullable Warning sent) {
@@ -194,18 +194,18 @@ final class NodeGuard implements AutoCloseable {
         calling = false;
         loop.execute(this::firstAttemptEnded);
         switch (outcome) {
-            case Outcome.Done(NodeObject read, DesiredState wish) -> {
+            case Outcome.Done(NodeObject read, DesiredState desired) -> {
                 if (done == null) {
                     readiness.nodeRead(read.primaries(), read.hasRebooted(bootId));
                 }
                 readiness.release(read.released(bootId, done == null));
-                if (done == null || done.tainted() != wish.tainted()) {
+                if (done == null || done.tainted() != desired.tainted()) {
                     LOG.atInfo()
                             .addKeyValue("node", node)
-                            .addKeyValue("taint", wish.tainted() ? "set" : "removed")
+                            .addKeyValue("taint", desired.tainted() ? "set" : "removed")
                             .log("startup taint changed");
                 }
-                done = wish;
+                done = desired;
                 lastRead = Instant.now();
                 retry = FIRST_RETRY;
                 lastFailure = "";
@@ -271,14 +271,14 @@ final class NodeGuard implements AutoCloseable {
                     located.put(peer, Optional.of(false));
                     continue;
                 }
-                Response answer = kubernetes.get("/api/v1/nodes/" + peer);
-                if (answer.status() == 429 || answer.status() >= 500) {
-                    return new Outcome.Failed(answer.reason());
+                Response response = kubernetes.get("/api/v1/nodes/" + peer);
+                if (response.status() == 429 || response.status() >= 500) {
+                    return new Outcome.Failed(response.reason());
                 }
                 located.put(
                         peer,
-                        answer.succeeded() || answer.status() == 404
-                                ? Optional.of(answer.succeeded())
+                        response.succeeded() || response.status() == 404
+                                ? Optional.of(response.succeeded())
                                 : Optional.empty());
             }
             return new Outcome.Located(located);
@@ -290,31 +290,32 @@ final class NodeGuard implements AutoCloseable {
         }
     }
 
-    private Outcome applyToNode(DesiredState wish, @Nullable Warning warning, boolean isFirstRead) {
+    private Outcome applyToNode(
+            DesiredState desired, @Nullable Warning warning, boolean isFirstRead) {
         KubernetesCalls api = isFirstRead ? untilTainted : kubernetes;
         try {
-            Response answer = new Response(0, JsonNodeFactory.instance.missingNode());
+            Response response = new Response(0, JsonNodeFactory.instance.missingNode());
             for (int i = 0; i < CONFLICTS; i++) {
-                answer = api.get("/api/v1/nodes/" + node);
-                if (!answer.succeeded()) {
-                    return new Outcome.Failed(answer.reason());
+                response = api.get("/api/v1/nodes/" + node);
+                if (!response.succeeded()) {
+                    return new Outcome.Failed(response.reason());
                 }
-                NodeObject read = new NodeObject(answer.body());
-                var patch = read.patch(wish, bootId, isFirstRead);
+                NodeObject read = new NodeObject(response.body());
+                var patch = read.patch(desired, bootId, isFirstRead);
                 if (patch.isPresent()) {
-                    answer = api.patch("/api/v1/nodes/" + node, patch.get());
+                    response = api.patch("/api/v1/nodes/" + node, patch.get());
                 }
-                if (answer.succeeded()) {
+                if (response.succeeded()) {
                     if (warning != null) {
                         warn(read, warning);
                     }
-                    return new Outcome.Done(read, wish);
+                    return new Outcome.Done(read, desired);
                 }
-                if (answer.status() != 409 && answer.status() != 422) {
+                if (response.status() != 409 && response.status() != 422) {
                     break;
                 }
             }
-            return new Outcome.Failed(answer.reason());
+            return new Outcome.Failed(response.reason());
         } catch (IOException e) {
             return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
         } catch (InterruptedException e) {
@@ -346,11 +347,11 @@ final class NodeGuard implements AutoCloseable {
                 .put("reportingComponent", "siterecovery.trilio.io/drbd-agent")
                 .put("reportingInstance", node);
         event.putObject("source").put("component", "drbd-agent").put("host", node);
-        Response answer = kubernetes.post("/api/v1/namespaces/default/events", event);
-        if (!answer.succeeded()) {
+        Response response = kubernetes.post("/api/v1/namespaces/default/events", event);
+        if (!response.succeeded()) {
             LOG.atWarn()
                     .addKeyValue("node", node)
-                    .addKeyValue("reason", answer.reason())
+                    .addKeyValue("reason", response.reason())
                     .log("failed to publish the warning as an Event");
         }
     }

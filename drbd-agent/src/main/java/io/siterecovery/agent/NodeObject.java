@@ -72,16 +72,16 @@ record NodeObject(JsonNode json) {
      * The JSON patch for the desired state; empty if nothing has to change. A release of the whole
      * node becomes the boot ID, which the start guard accepts. Any other release is removed.
      */
-    Optional<ArrayNode> patch(DesiredState wish, String bootId, boolean isFirstRead) {
+    Optional<ArrayNode> patch(DesiredState desired, String bootId, boolean isFirstRead) {
         ArrayNode operations = JsonNodeFactory.instance.arrayNode();
         operation(operations, "test", "/metadata/resourceVersion")
                 .set("value", json.at("/metadata/resourceVersion"));
-        if (wish.tainted() != tainted()) {
-            operation(operations, "add", "/spec/taints").set("value", taints(wish.tainted()));
+        if (desired.tainted() != tainted()) {
+            operation(operations, "add", "/spec/taints").set("value", taints(desired.tainted()));
         }
         ObjectNode annotations = annotations().remove(OBSOLETE);
-        wish.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
-        if (!wish.tainted() && !bootId.isEmpty()) {
+        desired.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
+        if (!desired.tainted() && !bootId.isEmpty()) {
             annotations.put(UNTAINTED_BOOT, bootId);
         }
         boolean isReleased = !bootId.isEmpty() && released(bootId, isFirstRead).contains("*");

@@ -82,8 +82,8 @@ final class StatePublisher {
 
     private final RecentDemotions demotions = new RecentDemotions();
 
-    private String beatenIncarnation = "";
-    private long beatenSequence;
+    private String heartbeatIncarnation = "";
+    private long heartbeatSequence;
     private final TopicProgress progress = new TopicProgress();
     private final Runnable statesLost;
 
@@ -198,7 +198,7 @@ final class StatePublisher {
         if (outbox.oldestUnsettled().isEmpty()) {
             progress.settle();
         }
-        Report said = report.get();
+        Report reported = report.get();
         AgentBeat heartbeat =
                 new AgentBeat(
                         config.node(),
@@ -206,11 +206,11 @@ final class StatePublisher {
                         outbox.acknowledgedUpTo(),
                         streamComplete(),
                         now,
-                        said.versions(),
+                        reported.versions(),
                         progress.settled(),
-                        said.stream(),
-                        said.unparsedLines(),
-                        Word.of(said.actions()),
+                        reported.stream(),
+                        reported.unparsedLines(),
+                        Word.of(reported.actions()),
                         config.kubernetes().isPresent());
         EventHeaders headers =
                 new EventHeaders(
@@ -224,8 +224,8 @@ final class StatePublisher {
                         null);
         heartbeatInFlight = true;
         pace.sent(now);
-        beatenIncarnation = incarnation;
-        beatenSequence = heartbeat.sequence();
+        heartbeatIncarnation = incarnation;
+        heartbeatSequence = heartbeat.sequence();
         completenessReported = streamComplete();
         topic.send(
                 headers,
@@ -235,10 +235,10 @@ final class StatePublisher {
 
     /** Sends a heartbeat after the last change was acknowledged, if none has covered it yet. */
     private void sendHeartbeatForChanges() {
-        boolean told =
-                beatenIncarnation.equals(incarnation)
-                        && beatenSequence >= outbox.acknowledgedUpTo();
-        if (told
+        boolean reported =
+                heartbeatIncarnation.equals(incarnation)
+                        && heartbeatSequence >= outbox.acknowledgedUpTo();
+        if (reported
                 || heartbeatInFlight
                 || heartbeatScheduled
                 || outbox.oldestUnsettled().isPresent()) {
@@ -269,10 +269,10 @@ final class StatePublisher {
 
     private void heartbeatDone(OptionalLong offset, @Nullable Exception error) {
         heartbeatInFlight = false;
-        note(error);
+        logOutcome(error);
         if (error != null) {
             completenessReported = false;
-            beatenSequence = 0;
+            heartbeatSequence = 0;
             planRetry(error);
             return;
         }
@@ -284,7 +284,7 @@ final class StatePublisher {
     }
 
     private void done(Sending sending, OptionalLong offset, @Nullable Exception error) {
-        note(error);
+        logOutcome(error);
         if (error != null) {
             outbox.failed(sending);
             planRetry(error);
@@ -322,7 +322,7 @@ final class StatePublisher {
     }
 
     /** Logs once when a failure has lasted for a moment, and once when it ends. */
-    private void note(@Nullable Exception error) {
+    private void logOutcome(@Nullable Exception error) {
         Instant now = Instant.now();
         if (error == null) {
             if (failureLogged) {

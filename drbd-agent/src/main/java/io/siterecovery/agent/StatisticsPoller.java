@@ -30,9 +30,9 @@ final class StatisticsPoller {
 
     private final AgentConfig config;
     private final AgentLoop loop;
-    private final Commands commands;
+    private final CommandRunner commands;
     private final StreamSupervisor supervisor;
-    private final Runnable answered;
+    private final Runnable onResponse;
     private final DemotionWatch demotions = new DemotionWatch();
 
     private @Nullable Instant asked;
@@ -47,19 +47,19 @@ final class StatisticsPoller {
     /**
      * Prepares the polls.
      *
-     * @param answered called when the view has new values
+     * @param onResponse called when the view has new values
      */
     StatisticsPoller(
             AgentConfig config,
             AgentLoop loop,
-            Commands commands,
+            CommandRunner commands,
             StreamSupervisor supervisor,
-            Runnable answered) {
+            Runnable onResponse) {
         this.config = config;
         this.loop = loop;
         this.commands = commands;
         this.supervisor = supervisor;
-        this.answered = answered;
+        this.onResponse = onResponse;
     }
 
     void start() {
@@ -148,10 +148,11 @@ final class StatisticsPoller {
                 command(supervisor.dialect().dumpArguments()),
                 output -> {
                     dumpRunning = false;
-                    if (isCurrent(view) && output.filter(Commands.Output::succeeded).isPresent()) {
+                    if (isCurrent(view)
+                            && output.filter(CommandRunner.Output::succeeded).isPresent()) {
                         view.applyStatistics(output.get().stdout(), now);
                         view.sampled(now);
-                        answered.run();
+                        onResponse.run();
                     }
                 });
     }
@@ -165,15 +166,15 @@ final class StatisticsPoller {
                     if (!isCurrent(view)) {
                         return;
                     }
-                    if (output.map(Commands.Output::wasKilled).orElse(true)) {
+                    if (output.map(CommandRunner.Output::wasKilled).orElse(true)) {
                         options();
                         return;
                     }
-                    output.filter(Commands.Output::succeeded)
+                    output.filter(CommandRunner.Output::succeeded)
                             .flatMap(
-                                    said ->
+                                    reported ->
                                             ShowDocument.read(
-                                                    said.stdout(),
+                                                    reported.stdout(),
                                                     supervisor.versions().showsDefaults()))
                             .ifPresentOrElse(
                                     view::configured,
@@ -182,7 +183,7 @@ final class StatisticsPoller {
                                                     .addKeyValue("node", config.node())
                                                     .log(
                                                             "cannot read resource options from drbdsetup show"));
-                    answered.run();
+                    onResponse.run();
                 });
     }
 
@@ -193,7 +194,8 @@ final class StatisticsPoller {
                 command(supervisor.dialect().dumpArguments()),
                 output -> {
                     recheckScheduled = false;
-                    if (!isCurrent(view) || output.filter(Commands.Output::succeeded).isEmpty()) {
+                    if (!isCurrent(view)
+                            || output.filter(CommandRunner.Output::succeeded).isEmpty()) {
                         return;
                     }
                     NodeView dumped = new NodeView(config.node(), "", new UnparsedLines());

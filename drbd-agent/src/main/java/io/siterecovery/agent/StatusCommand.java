@@ -30,7 +30,7 @@ final class StatusCommand {
      */
     static int run(List<String> drbdsetup, List<String> drbdadm, PrintStream out, PrintStream err) {
         out.println(versions(drbdadm) + "\n");
-        Optional<Commands.Output> dump = call(drbdsetup, EventsArguments.FULL.dumpArguments());
+        Optional<CommandRunner.Output> dump = call(drbdsetup, EventsArguments.FULL.dumpArguments());
         if (dump.isEmpty() || !dump.get().succeeded()) {
             err.println("cannot read DRBD state: " + reason(dump));
             return EXIT_FAILED;
@@ -51,9 +51,9 @@ final class StatusCommand {
     private static String versions(List<String> drbdadm) {
         Versions versions =
                 (drbdadm.isEmpty()
-                                ? Optional.<Commands.Output>empty()
+                                ? Optional.<CommandRunner.Output>empty()
                                 : call(drbdadm, List.of("--version")))
-                        .map(said -> Versions.read(said.stdout()))
+                        .map(reported -> Versions.read(reported.stdout()))
                         .orElse(Versions.UNKNOWN);
         return versions.words().isEmpty()
                 ? "versions unknown: drbdadm did not report them"
@@ -63,19 +63,20 @@ final class StatusCommand {
                         .collect(Collectors.joining(", "));
     }
 
-    private static String reason(Optional<Commands.Output> dump) {
+    private static String reason(Optional<CommandRunner.Output> dump) {
         return dump.map(
-                        said ->
+                        reported ->
                                 StreamEnd.of(
-                                                Optional.of(said.exitCode()),
-                                                said.stderr().lines().toList())
+                                                Optional.of(reported.exitCode()),
+                                                reported.stderr().lines().toList())
                                         .text())
                 .orElse("drbdsetup could not be run or timed out");
     }
 
-    private static Optional<Commands.Output> call(List<String> program, List<String> arguments) {
+    private static Optional<CommandRunner.Output> call(
+            List<String> program, List<String> arguments) {
         List<String> command = Stream.concat(program.stream(), arguments.stream()).toList();
-        return Commands.runNow(command, StatusCommand::killWhenLate);
+        return CommandRunner.runNow(command, StatusCommand::killWhenLate);
     }
 
     private static void killWhenLate(Process process) {
@@ -83,8 +84,8 @@ final class StatusCommand {
                         () -> {
                             try {
                                 if (!process.waitFor(
-                                        Commands.MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                                    Commands.kill(process);
+                                        CommandRunner.MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                                    CommandRunner.kill(process);
                                 }
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt();

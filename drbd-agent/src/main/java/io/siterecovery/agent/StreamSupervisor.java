@@ -49,7 +49,7 @@ final class StreamSupervisor {
 
     private final AgentConfig config;
     private final AgentLoop loop;
-    private final Commands commands;
+    private final CommandRunner commands;
     private final UnparsedLines unparsed;
     private final Listener listener;
     private final RestartDelay delay;
@@ -71,7 +71,7 @@ final class StreamSupervisor {
     StreamSupervisor(
             AgentConfig config,
             AgentLoop loop,
-            Commands commands,
+            CommandRunner commands,
             UnparsedLines unparsed,
             RestartDelay delay,
             Listener listener) {
@@ -98,7 +98,7 @@ final class StreamSupervisor {
                 command,
                 output -> {
                     versions =
-                            output.map(said -> Versions.read(said.stdout()))
+                            output.map(reported -> Versions.read(reported.stdout()))
                                     .orElse(Versions.UNKNOWN);
                     startStream();
                 });
@@ -256,7 +256,7 @@ final class StreamSupervisor {
         public void tooLong() {
             if (isCurrent()
                     && view.unusable("line too long") == NodeView.Reading.UNUSABLE_NEW_SHAPE) {
-                tellUnusable("more than " + LineSplitter.MAX_LINE_BYTES + " bytes");
+                reportUnusable("more than " + LineSplitter.MAX_LINE_BYTES + " bytes");
             }
         }
 
@@ -280,13 +280,13 @@ final class StreamSupervisor {
                             .addKeyValue("node", config.node())
                             .addKeyValue("line", shown(line))
                             .log("DRBD reported a problem");
-            case UNUSABLE_NEW_SHAPE -> tellUnusable(line);
+            case UNUSABLE_NEW_SHAPE -> reportUnusable(line);
             case STREAM_BROKEN -> restartStream("kernel messages were lost");
             case MODULE_UNLOADED -> ended(new StreamEnd.ModuleUnloaded());
         }
     }
 
-    private void tellUnusable(String line) {
+    private void reportUnusable(String line) {
         LOG.atWarn()
                 .addKeyValue("node", config.node())
                 .addKeyValue("line", shown(line))

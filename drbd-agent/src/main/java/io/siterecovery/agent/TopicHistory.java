@@ -102,7 +102,7 @@ final class TopicHistory {
                 return new Result.Failed("did not reach the end of the topic within " + MAX);
             }
             for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
-                note(record);
+                track(record);
             }
         }
         Map<String, NodeRecords> nodes = new TreeMap<>();
@@ -128,7 +128,7 @@ final class TopicHistory {
         }
     }
 
-    private void note(ConsumerRecord<String, byte[]> record) {
+    private void track(ConsumerRecord<String, byte[]> record) {
         String key = record.key();
         if (key == null) {
             return;

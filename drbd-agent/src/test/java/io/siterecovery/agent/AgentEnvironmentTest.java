@@ -27,7 +27,7 @@ class AgentEnvironmentTest {
         AgentConfig config = AgentEnvironment.read(MIN);
         assertThat(config.node()).isEqualTo("n1");
         assertThat(config.drbdsetup()).containsExactly("drbdsetup");
-        assertThat(config.beatInterval()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(config.heartbeatInterval()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.kafka())
                 .containsEntry("security.protocol", "SASL_SSL")
                 .hasEntrySatisfying(

@@ -30,7 +30,7 @@ class AgentMainTest {
     @Test
     void help_lists_every_setting() throws Exception {
         assertThat(run("--help")).isZero();
-        for (Setting setting : Setting.values()) {
+        for (AgentSetting setting : AgentSetting.values()) {
             assertThat(out()).contains("  " + setting.name() + " ");
         }
     }
@@ -38,7 +38,7 @@ class AgentMainTest {
     @Test
     void the_readme_lists_every_setting_as_help_does() throws Exception {
         String readme = Files.readString(Path.of("README.md"));
-        for (Setting setting : Setting.values()) {
+        for (AgentSetting setting : AgentSetting.values()) {
             assertThat(readme)
                     .contains(
                             "| `%s` | %s | %s |"

@@ -34,11 +34,11 @@ class StreamSupervisorTest {
     private final List<RuntimeException> bugs = new CopyOnWriteArrayList<>();
     private final List<String> incarnations = new CopyOnWriteArrayList<>();
     private final AgentLoop loop = new AgentLoop("test", bugs::add);
-    private final Commands commands = new Commands("test-commands", loop);
-    private volatile Map<String, Optional<DrbdResourceState>> told = Map.of();
+    private final CommandRunner commands = new CommandRunner("test-commands", loop);
+    private volatile Map<String, Optional<DrbdResourceState>> reported = Map.of();
     private volatile String health = "";
     private volatile EventsArguments dialect = EventsArguments.FULL;
-    private StreamSupervisor follower;
+    private StreamSupervisor supervisor;
     private StatisticsPoller poller;
 
     @BeforeEach
@@ -53,7 +53,7 @@ class StreamSupervisorTest {
                         Map.of(),
                         Duration.ofMillis(200),
                         Duration.ofSeconds(1));
-        follower =
+        supervisor =
                 new StreamSupervisor(
                         config,
                         loop,
@@ -61,7 +61,7 @@ class StreamSupervisorTest {
                         unparsed,
                         new RestartDelay(Duration.ofMillis(300)),
                         new Hearing());
-        poller = new StatisticsPoller(config, loop, commands, follower, this::look);
+        poller = new StatisticsPoller(config, loop, commands, supervisor, this::look);
     }
 
     private final class Hearing implements StreamSupervisor.Listener {
@@ -69,7 +69,7 @@ class StreamSupervisorTest {
         public void restarted(String incarnation) {
             incarnations.add(incarnation);
             poller.restarted();
-            health = follower.health();
+            health = supervisor.health();
         }
 
         @Override
@@ -79,13 +79,13 @@ class StreamSupervisorTest {
     }
 
     private void look() {
-        NodeView view = follower.view();
+        NodeView view = supervisor.view();
         NodeView.Changes changes = view.takeChanges();
-        Map<String, Optional<DrbdResourceState>> now = new TreeMap<>(told);
+        Map<String, Optional<DrbdResourceState>> now = new TreeMap<>(reported);
         now.putAll(changes.states());
-        told = now;
-        health = follower.health();
-        dialect = follower.dialect();
+        reported = now;
+        health = supervisor.health();
+        dialect = supervisor.dialect();
         if (changes.reconfigured()) {
             poller.options();
         }
@@ -96,14 +96,14 @@ class StreamSupervisorTest {
 
     @AfterEach
     void stop() {
-        loop.execute(follower::stop);
+        loop.execute(supervisor::stop);
         loop.close();
         commands.close();
         assertThat(bugs).isEmpty();
     }
 
     @Test
-    void an_event_that_comes_in_several_pieces_is_told_once_and_whole() throws IOException {
+    void an_event_that_comes_in_several_pieces_is_reported_once_and_whole() throws IOException {
         start();
         awaitHealth("Following");
         String now = "2026-11-20T22:50:34.705272+00:00 ";
@@ -128,7 +128,7 @@ class StreamSupervisorTest {
         awaitHealth("NoKernelModule");
         Files.delete(child.resolve("failure"));
         awaitHealth("Following");
-        assertThat(told).containsKey("r0");
+        assertThat(reported).containsKey("r0");
     }
 
     /** The image has no tools for DRBD 8.4, so not even its version can be read. */
@@ -144,7 +144,7 @@ class StreamSupervisorTest {
     }
 
     @Test
-    void an_unloaded_module_voids_what_was_told() throws IOException {
+    void an_unloaded_module_invalidates_the_published_states() throws IOException {
         start();
         awaitHealth("Following");
         Files.write(child.resolve("failure"), List.of("121", "all: module unloaded"));
@@ -158,7 +158,7 @@ class StreamSupervisorTest {
         start();
         awaitHealth("Following");
         Files.write(child.resolve("failure"), List.of("20", "Failed to modprobe drbd"));
-        say("all: module unloaded");
+        emit("all: module unloaded");
         awaitHealth("NoKernelModule");
         assertThat(incarnations).isNotEmpty();
         assertThat(unparsed.total()).isZero();
@@ -200,7 +200,8 @@ class StreamSupervisorTest {
                 child.resolve("show"),
                 "[{\"resource\": \"r0\", \"options\": {\"quorum\": \"majority\"}}]");
         start();
-        await().atMost(TIMEOUT).until(() -> told.containsKey("r0") && state().options() != null);
+        await().atMost(TIMEOUT)
+                .until(() -> reported.containsKey("r0") && state().options() != null);
         assertThat(state().options()).isEqualTo(new DrbdResourceState.Options("majority", null));
     }
 
@@ -214,7 +215,7 @@ class StreamSupervisorTest {
                         "exists resource name:r0 role:Primary",
                         "exists device name:r0 volume:0",
                         "exists -"));
-        say("change resource name:r0 rol");
+        emit("change resource name:r0 rol");
         await().atMost(TIMEOUT).until(() -> !incarnations.isEmpty());
     }
 
@@ -222,15 +223,15 @@ class StreamSupervisorTest {
     void a_hurt_line_that_hid_nothing_does_not_stop_the_stream() throws IOException {
         start();
         awaitHealth("Following");
-        say("change resource name:r0 rol");
+        emit("change resource name:r0 rol");
         await().atMost(TIMEOUT).until(() -> commandsRun("--now") > 0);
-        say("change resource name:r0 role:Primary");
+        emit("change resource name:r0 role:Primary");
         await().atMost(TIMEOUT).until(() -> state().role().raw().equals("Primary"));
         assertThat(incarnations).isEmpty();
     }
 
     private void start() {
-        loop.execute(follower::start);
+        loop.execute(supervisor::start);
     }
 
     private void dump(String... lines) throws IOException {
@@ -238,7 +239,7 @@ class StreamSupervisorTest {
         Files.writeString(child.resolve("dump"), "exists -\n", StandardOpenOption.APPEND);
     }
 
-    private void say(String line) throws IOException {
+    private void emit(String line) throws IOException {
         Files.writeString(child.resolve("live"), line + "\n", StandardOpenOption.APPEND);
     }
 
@@ -249,7 +250,7 @@ class StreamSupervisorTest {
     }
 
     private DrbdResourceState state() {
-        return told.getOrDefault("r0", Optional.empty()).orElseThrow();
+        return reported.getOrDefault("r0", Optional.empty()).orElseThrow();
     }
 
     private void awaitHealth(String expected) {

@@ -153,13 +153,13 @@ public final class Controller implements AutoCloseable {
     private boolean perform(Volume volume, ClusterStep step) {
         switch (step) {
             case ClusterStep.Create(HasMetadata object) ->
-                    note("object created", client.resource(object).create());
+                    log("object created", client.resource(object).create());
             case ClusterStep.Update(HasMetadata object) -> client.resource(object).update();
             case ClusterStep.Delete(HasMetadata object) -> {
                 client.resource(object)
                         .lockResourceVersion(object.getMetadata().getResourceVersion())
                         .delete();
-                note("object deleted", object);
+                log("object deleted", object);
             }
             case ClusterStep.SetFinalizer(boolean present) -> volumes.setFinalizer(volume, present);
             case ClusterStep.Report(String phase, String message) -> {
@@ -186,7 +186,7 @@ public final class Controller implements AutoCloseable {
         return (e.getCode() == HTTP_FORBIDDEN || e.getCode() == INVALID) && e.getStatus() != null;
     }
 
-    private static void note(String what, HasMetadata object) {
+    private static void log(String what, HasMetadata object) {
         log.atInfo()
                 .addKeyValue("kind", object.getKind())
                 .addKeyValue("name", Cache.metaNamespaceKeyFunc(object))

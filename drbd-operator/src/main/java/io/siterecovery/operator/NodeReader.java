@@ -2,12 +2,12 @@ package io.siterecovery.operator;
 
 import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.operator.NodeCommands.Result;
-import io.siterecovery.operator.core.Commands;
 import io.siterecovery.operator.core.Disk;
-import io.siterecovery.operator.core.Manifests;
 import io.siterecovery.operator.core.NodeFacts;
 import io.siterecovery.operator.core.Placement;
 import io.siterecovery.operator.core.Replica;
+import io.siterecovery.operator.core.ReplicaCommands;
+import io.siterecovery.operator.core.ReplicaManifests;
 import io.siterecovery.operator.core.Volume;
 import java.util.HashMap;
 import java.util.List;
@@ -164,7 +164,7 @@ final class NodeReader implements NodeFacts {
 
     @Override
     public Optional<String> stamp(String device) {
-        List<String> command = new Commands(volume, placement).readStamp(device);
+        List<String> command = new ReplicaCommands(volume, placement).readStamp(device);
         String purpose = "read DRBD's metadata";
         Result result = shell.run(purpose, command);
         if (result.exitCode() == 0) {
@@ -181,7 +181,7 @@ final class NodeReader implements NodeFacts {
     public Optional<String> secret() {
         String path =
                 "%s/volumes/kubernetes.io~secret/%s/%s"
-                        .formatted(pod, Manifests.SECRET_VOLUME, DrbdVolumeSpec.SECRET_KEY);
+                        .formatted(pod, ReplicaManifests.SECRET_VOLUME, DrbdVolumeSpec.SECRET_KEY);
         return firstLine(List.of("head", "-c", "64", path));
     }
 

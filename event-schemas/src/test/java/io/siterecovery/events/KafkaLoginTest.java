@@ -70,10 +70,11 @@ class KafkaLoginTest {
                 "SSL            | user.crt=C                 | one is missing",
                 "SSL            | user.key=BEGIN RSA PRIVATE | openssl pkcs8",
             })
-    void what_does_not_fit_is_refused_with_a_remedy(String protocol, String entry, String says) {
+    void invalid_credentials_are_refused_with_a_remedy(
+            String protocol, String entry, String message) {
         Map<String, String> login = new HashMap<>(Map.of("security.protocol", protocol));
         login.put(entry.substring(0, entry.indexOf('=')), entry.substring(entry.indexOf('=') + 1));
-        assertThat(KafkaLogin.faults(login)).anyMatch(fault -> fault.contains(says));
+        assertThat(KafkaLogin.faults(login)).anyMatch(fault -> fault.contains(message));
     }
 
     @Test

@@ -113,7 +113,7 @@ class ReleasedTest {
                         + " was of type [integer]",
             })
     void a_breaking_change_is_reported_with_its_path(
-            String at, String name, String value, String told) throws IOException {
+            String at, String name, String value, String reported) throws IOException {
         ObjectNode broken = released();
         ObjectNode parent = (ObjectNode) broken.at(JsonPointer.compile(at));
         if (value == null) {
@@ -122,7 +122,7 @@ class ReleasedTest {
             parent.set(name, AsyncApi.read("value: " + value).path("value"));
         }
         assertThat(StreamChange.breaks(released(), broken))
-                .anySatisfy(line -> assertThat(line).startsWith(told));
+                .anySatisfy(line -> assertThat(line).startsWith(reported));
     }
 
     @Test

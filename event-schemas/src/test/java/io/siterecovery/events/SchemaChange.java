@@ -36,7 +36,7 @@ final class SchemaChange {
     private final JsonNode oldDocument;
     private final JsonNode newDocument;
     private final List<String> breaks = new ArrayList<>();
-    private final Set<String> underWay = new LinkedHashSet<>();
+    private final Set<String> inProgress = new LinkedHashSet<>();
 
     private SchemaChange(JsonNode oldDocument, JsonNode newDocument) {
         this.oldDocument = oldDocument;
@@ -60,7 +60,7 @@ final class SchemaChange {
 
     private void compare(String path, JsonNode oldSchema, JsonNode newSchema) {
         String pair = oldSchema.path("$ref").asText() + " " + newSchema.path("$ref").asText();
-        if (!pair.isBlank() && !underWay.add(pair)) {
+        if (!pair.isBlank() && !inProgress.add(pair)) {
             return;
         }
         JsonNode before = resolved(oldDocument, oldSchema);
@@ -72,14 +72,14 @@ final class SchemaChange {
         content(path, "items", "[]", before, after);
         allOf(path, before, after);
         everythingElse(path, before, after);
-        underWay.remove(pair);
+        inProgress.remove(pair);
     }
 
     private void types(String path, JsonNode before, JsonNode after) {
         Set<String> old = words(before.path("type"));
         Set<String> now = words(after.path("type"));
         if (!old.equals(now)) {
-            told(path, "was of type " + old + " and is of type " + now);
+            reported(path, "was of type " + old + " and is of type " + now);
         }
     }
 
@@ -88,14 +88,16 @@ final class SchemaChange {
         Set<String> now = words(after.path("required"));
         for (String name : old) {
             if (!now.contains(name) && after.path("properties").has(name)) {
-                told(path + "/" + name, "was always there and may be absent: old readers need it");
+                reported(
+                        path + "/" + name,
+                        "was always there and may be absent: old readers need it");
             }
         }
         for (String name : now) {
             if (old.contains(name)) {
                 continue;
             }
-            told(
+            reported(
                     path + "/" + name,
                     before.path("properties").has(name)
                             ? "could be absent and is required: records that are there lack it"
@@ -113,7 +115,7 @@ final class SchemaChange {
                             if (now.has(name)) {
                                 compare(path + "/" + name, property.getValue(), now.path(name));
                             } else {
-                                told(path + "/" + name, "is gone");
+                                reported(path + "/" + name, "is gone");
                             }
                         });
         JsonNode others = before.path("additionalProperties");
@@ -121,7 +123,7 @@ final class SchemaChange {
                 .forEachRemaining(
                         name -> {
                             if (!old.has(name) && !others.isMissingNode()) {
-                                told(
+                                reported(
                                         path + "/" + name,
                                         "is new, and old readers have another use for names that"
                                                 + " they do not know: "
@@ -141,7 +143,7 @@ final class SchemaChange {
         if (old.isObject() && now.isObject()) {
             compare(path + "/" + step, old, now);
         } else if (!old.equals(now)) {
-            told(path, keyword + " was " + shown(old) + " and is " + shown(now));
+            reported(path, keyword + " was " + shown(old) + " and is " + shown(now));
         }
     }
 
@@ -149,7 +151,7 @@ final class SchemaChange {
         JsonNode old = before.path("allOf");
         JsonNode now = after.path("allOf");
         if (old.size() != now.size()) {
-            told(path, "allOf had " + old.size() + " parts and has " + now.size());
+            reported(path, "allOf had " + old.size() + " parts and has " + now.size());
             return;
         }
         for (int i = 0; i < old.size(); i++) {
@@ -172,9 +174,9 @@ final class SchemaChange {
             JsonNode now = after.path(keyword);
             boolean same = keyword.equals("enum") ? words(old).equals(words(now)) : old.equals(now);
             if (!same) {
-                told(path, keyword + " was " + shown(old) + " and is " + shown(now));
+                reported(path, keyword + " was " + shown(old) + " and is " + shown(now));
             } else if (!old.findParents("$ref").isEmpty()) {
-                told(path, keyword + " with references cannot be compared");
+                reported(path, keyword + " with references cannot be compared");
             }
         }
     }
@@ -204,7 +206,7 @@ final class SchemaChange {
         return value instanceof MissingNode ? "absent" : value.toString();
     }
 
-    private void told(String path, String what) {
+    private void reported(String path, String what) {
         breaks.add(path + ": " + what);
     }
 }

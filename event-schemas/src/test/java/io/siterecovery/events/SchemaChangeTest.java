@@ -82,9 +82,10 @@ class SchemaChangeTest {
                 "/properties/name/oneOf | [{'minLength':1}] | disk/name: oneOf was absent",
                 "/properties/name/allOf | [{'minLength':1}] | disk/name: allOf had 0 parts",
             })
-    void is_reported_with_its_path(String pointer, String value, String told) throws IOException {
+    void is_reported_with_its_path(String pointer, String value, String reported)
+            throws IOException {
         assertThat(afterSetting(pointer, value == null ? "" : value.replace('\'', '"')))
-                .anySatisfy(line -> assertThat(line).startsWith(told));
+                .anySatisfy(line -> assertThat(line).startsWith(reported));
     }
 
     @Test

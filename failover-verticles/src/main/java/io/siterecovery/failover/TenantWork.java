@@ -207,7 +207,7 @@ public final class TenantWork {
         String[] key = event.key().split("/", 3);
         if (event.data() instanceof RoutedBeats heartbeats) {
             view.applyHeartbeats(heartbeats);
-            view.lag().heard(heartbeats, runtime.now());
+            view.lag().onHeartbeats(heartbeats, runtime.now());
         } else if (key.length == 3) {
             view.applyDrbd(key[0], key[1], key[2], (RoutedDrbdState) event.data());
         }

@@ -78,14 +78,14 @@ public final class SampleServices {
     }
 
     /**
-     * @param answer for each call, from the method's name and arguments
+     * @param handler for each call, from the method's name and arguments
      */
     public static <T> T answering(
-            Class<T> type, BiFunction<String, Object[], @Nullable Object> answer) {
+            Class<T> type, BiFunction<String, Object[], @Nullable Object> handler) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (_, method, arguments) -> answer.apply(method.getName(), arguments)));
+                        (_, method, arguments) -> handler.apply(method.getName(), arguments)));
     }
 }

@@ -157,11 +157,11 @@ class TenantWorkTest {
                         new CustomResourceFact(meta, List.of(), spec, object())));
     }
 
-    private void reach(String cluster, boolean answers, boolean listed) {
+    private void reach(String cluster, boolean reachable, boolean listed) {
         work.fact(
                 event(
                         FactKey.reachability(cluster),
-                        new ReachabilityFact(answers, listed, time.instant(), cluster, "")));
+                        new ReachabilityFact(reachable, listed, time.instant(), cluster, "")));
     }
 
     private ReceivedEvent event(Object key, @Nullable Record data) {

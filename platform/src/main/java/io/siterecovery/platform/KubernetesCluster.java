@@ -110,7 +110,7 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
                 .put("namespace", namespace)
                 .put("name", name);
         return review("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", question)
-                .map(answer -> answer.at("/status/allowed").asBoolean());
+                .map(response -> response.at("/status/allowed").asBoolean());
     }
 
     /**

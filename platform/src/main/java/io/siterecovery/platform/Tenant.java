@@ -12,7 +12,7 @@ import java.util.Optional;
 public record Tenant(String name, String namespace, ProtectionZoneSpec zone, Granted granted) {
 
     /** The prefix of deployment namespaces on the quorum cluster. */
-    private static final String HUB = "dr-";
+    private static final String QUORUM = "dr-";
 
     public Tenant(String name, String namespace, ProtectionZoneSpec zone) {
         this(name, namespace, zone, Granted.WITHOUT_LIMITS);
@@ -88,11 +88,11 @@ public record Tenant(String name, String namespace, ProtectionZoneSpec zone, Gra
         }
         List<String> namespaces = zone.namespaces();
         boolean seesOthers =
-                namespaces == null || namespaces.stream().anyMatch(n -> n.startsWith(HUB));
+                namespaces == null || namespaces.stream().anyMatch(n -> n.startsWith(QUORUM));
         if (granted.platformSite() && seesOthers) {
             return Optional.of(
                     "one of the sites is the quorum cluster, which also hosts other deployments: list the VMs' namespaces in spec.namespaces, excluding any that start with "
-                            + HUB);
+                            + QUORUM);
         }
         return Optional.empty();
     }

@@ -117,8 +117,8 @@ class ConfigurationTest {
                                     shown,
                                     setting.description()));
         }
-        List<Path> places = List.of(Path.of("README.md"), Path.of("platform", "README.md"));
-        Path readme = places.stream().filter(Files::exists).findFirst().orElseThrow();
+        List<Path> locations = List.of(Path.of("README.md"), Path.of("platform", "README.md"));
+        Path readme = locations.stream().filter(Files::exists).findFirst().orElseThrow();
         assertThat(Files.readString(readme)).contains(table);
     }
 }

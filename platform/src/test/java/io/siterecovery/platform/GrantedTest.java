@@ -33,14 +33,14 @@ class GrantedTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "3", "{", "{\"groups\": -1}", "{\"groups\": \"3\"}", "null"})
-    void limits_that_cannot_be_read_are_told_by_their_annotation(String text) {
+    void invalid_limits_are_reported_with_their_annotation(String text) {
         assertThatThrownBy(() -> Granted.read(Map.of(ApiGroups.LIMITS, text)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(ApiGroups.LIMITS);
     }
 
     @Test
-    void ranges_that_cannot_be_read_are_told_by_their_annotation() {
+    void invalid_ranges_are_reported_with_their_annotation() {
         assertThatThrownBy(() -> Granted.read(Map.of(ApiGroups.ALLOWED_CIDRS, "everywhere")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(ApiGroups.ALLOWED_CIDRS);

@@ -71,7 +71,7 @@ class MetersTest {
     }
 
     @Test
-    void a_word_that_is_none_of_a_label_makes_no_series_of_its_own() {
+    void an_unknown_label_value_creates_no_series() {
         var registry = new SimpleMeterRegistry();
         Meters meters = new Meters(registry, Map.of(Label.TENANT, "prod"));
         for (int i = 0; i < 1_000; i++) {

@@ -108,7 +108,7 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
                     "The test VMs were removed at %s.".formatted(time(status.removedAt())),
                     null);
         }
-        String place =
+        String location =
                 "namespace %s on %s"
                         .formatted(
                                 Objects.requireNonNullElse(
@@ -116,12 +116,14 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
                                 status.cluster());
         if ("CleaningUp".equals(status.phase()) || "Automatic".equals(spec.cleanupPolicy())) {
             return new Finding(
-                    Tone.NEUTRAL, "The test VMs are being removed from %s.".formatted(place), null);
+                    Tone.NEUTRAL,
+                    "The test VMs are being removed from %s.".formatted(location),
+                    null);
         }
         Instant finished = status.finishedAt();
         return new Finding(
                 Tone.NEUTRAL,
-                "The test VMs are kept in %s.".formatted(place),
+                "The test VMs are kept in %s.".formatted(location),
                 finished == null
                         ? null
                         : "They are removed at %s, or earlier if the group fails over."

@@ -85,24 +85,26 @@ class BootOrderTest {
                         + " -> b -> c",
             })
     void every_fault_is_named_with_its_path(String group, @Nullable String faults) {
-        BootOrder order = order(group);
+        BootOrder bootOrder = order(group);
         String all =
                 String.join(
                         "; ",
-                        names(group).stream().flatMap(n -> order.faultsOf(n).stream()).toList());
+                        names(group).stream()
+                                .flatMap(n -> bootOrder.faultsOf(n).stream())
+                                .toList());
         assertThat(all.replace("virtualMachines", "")).isEqualTo(faults == null ? "" : faults);
     }
 
     @Test
     void only_vms_of_a_cycle_are_unsound() {
-        BootOrder order = order("in(a) a(b) b(a) out");
+        BootOrder bootOrder = order("in(a) a(b) b(a) out");
         assertThat(names("in(a) a(b) b(a) out"))
-                .filteredOn(n -> !order.isSound(n))
+                .filteredOn(n -> !bootOrder.isSound(n))
                 .containsExactly("a", "b");
     }
 
     @Test
-    void vms_of_a_cycle_do_not_wait_for_each_other_but_others_keep_their_place() {
+    void vms_of_a_cycle_do_not_wait_for_each_other_but_others_keep_their_position() {
         String group = "db a(b,db) b(a) web(a)";
         assertThat(shown(order(group).waitingToStart(_ -> false))).isEqualTo(shown("a:db web:db"));
         assertThat(shown(order(group).waitingToStop(_ -> false))).isEqualTo(shown("a:web db:web"));
@@ -121,12 +123,12 @@ class BootOrderTest {
                         "a@1(b) b@2(a)",
                         "a(b,c) b(a,c) c(a,b) d(a) e(d)",
                         "in(a) a(b) b(a) mid(b) c(d,mid) d(c) out(c)")) {
-            BootOrder order = order(group);
+            BootOrder bootOrder = order(group);
             List<String> started = new ArrayList<>();
             List<String> stopped = new ArrayList<>();
             for (int i = 0; i < names(group).size(); i++) {
-                next(group, started, order.waitingToStart(started::contains));
-                next(group, stopped, order.waitingToStop(stopped::contains));
+                next(group, started, bootOrder.waitingToStart(started::contains));
+                next(group, stopped, bootOrder.waitingToStop(stopped::contains));
             }
             assertThat(started).as(group).containsExactlyInAnyOrderElementsOf(names(group));
             assertThat(stopped).as(group).containsExactlyInAnyOrderElementsOf(names(group));

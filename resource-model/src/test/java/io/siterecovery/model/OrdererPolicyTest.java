@@ -13,7 +13,7 @@ class OrdererPolicyTest {
 
     /** Otherwise the control plane does not believe it. */
     @Test
-    void the_manifest_for_the_quorum_cluster_is_the_policy_that_is_looked_for() throws Exception {
+    void the_manifest_for_the_quorum_cluster_contains_the_expected_policy() throws Exception {
         Path manifest = Path.of("..", "deploy", "policy-orders.yaml");
         try (MappingIterator<JsonNode> documents =
                 new YAMLMapper().readerFor(JsonNode.class).readValues(manifest.toFile())) {

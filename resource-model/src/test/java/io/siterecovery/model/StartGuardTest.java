@@ -24,7 +24,7 @@ class StartGuardTest {
     }
 
     @Test
-    void lists_that_an_object_has_no_room_for_stand_for_every_vm() {
+    void a_list_that_exceeds_the_size_limit_covers_every_vm() {
         Set<String> many =
                 IntStream.range(0, 10_000)
                         .mapToObj(i -> "a-rather-long-name-" + i)

@@ -48,7 +48,7 @@ record AccessReviews(UserClient calls) {
      * Checks a permission before the body is read. The API server checks it again, but its error
      * names only a verb and a resource.
      *
-     * @throws Refusal if the user lacks it
+     * @throws RequestRefused if the user lacks it
      */
     void require(RoutingContext context, Permission permission) {
         String deployment =
@@ -56,7 +56,7 @@ record AccessReviews(UserClient calls) {
                         ? ""
                         : SiteManager.name(context, "deployment");
         if (!isAllowed(await(review(SiteManager.session(context), deployment, permission)))) {
-            throw new Refusal(403, permission.refusal(deployment));
+            throw new RequestRefused(403, permission.refusal(deployment));
         }
     }
 

@@ -74,7 +74,8 @@ final class ActionRoutes {
     void deleteDryRun(RoutingContext context) {
         String failover = SiteManager.name(context, "failover");
         if (!FailoverRequests.isDryRun(failover)) {
-            throw new Refusal(403, "only dry runs created by Site Manager can be deleted here");
+            throw new RequestRefused(
+                    403, "only dry runs created by Site Manager can be deleted here");
         }
         access.require(context, Permission.DELETE_DRY_RUN);
         write(

@@ -33,20 +33,20 @@ final class ConsoleResources {
      * Adds a resource. Returns the event for browsers; empty if nothing that they show has changed.
      */
     String apply(JsonObject resource) {
-        Scope place =
+        Scope scope =
                 new Scope(
                         text(resource, "cluster"),
                         text(resource, "kind"),
                         text(resource, "namespace"));
         String name = text(resource, "name");
-        String object = ConsoleObject.of(place.cluster(), place.kind(), resource).orElse(null);
+        String object = ConsoleObject.of(scope.cluster(), scope.kind(), resource).orElse(null);
         Map<Scope, Map<String, String>> into = relisted == null ? present : relisted;
-        Map<String, String> neighbours = into.computeIfAbsent(place, _ -> new LinkedHashMap<>());
+        Map<String, String> neighbours = into.computeIfAbsent(scope, _ -> new LinkedHashMap<>());
         String before = object == null ? neighbours.remove(name) : neighbours.put(name, object);
         if (relisted != null || Objects.equals(before, object)) {
             return "";
         }
-        return event(place, name, object);
+        return event(scope, name, object);
     }
 
     /** The list is complete. Returns the events for browsers that had the previous resources. */
@@ -55,19 +55,19 @@ final class ConsoleResources {
         Map<Scope, Map<String, String>> last = present;
         StringBuilder events = new StringBuilder();
         last.forEach(
-                (place, objects) -> {
-                    Set<String> left = next.getOrDefault(place, Map.of()).keySet();
+                (scope, objects) -> {
+                    Set<String> left = next.getOrDefault(scope, Map.of()).keySet();
                     objects.keySet().stream()
                             .filter(name -> !left.contains(name))
-                            .forEach(name -> events.append(event(place, name, null)));
+                            .forEach(name -> events.append(event(scope, name, null)));
                 });
         next.forEach(
-                (place, objects) -> {
-                    Map<String, String> known = last.getOrDefault(place, Map.of());
+                (scope, objects) -> {
+                    Map<String, String> known = last.getOrDefault(scope, Map.of());
                     objects.forEach(
                             (name, object) -> {
                                 if (!object.equals(known.get(name))) {
-                                    events.append(event(place, name, object));
+                                    events.append(event(scope, name, object));
                                 }
                             });
                 });
@@ -95,8 +95,8 @@ final class ConsoleResources {
                 .collect(Collectors.toSet());
     }
 
-    private static String text(Scope place, Map<String, String> objects) {
-        String where = JsonArray.of(place.cluster(), place.kind(), place.namespace()).encode();
+    private static String text(Scope scope, Map<String, String> objects) {
+        String where = JsonArray.of(scope.cluster(), scope.kind(), scope.namespace()).encode();
         return objects.entrySet().stream()
                 .map(object -> quoted(object.getKey()) + ":" + object.getValue())
                 .collect(
@@ -104,12 +104,12 @@ final class ConsoleResources {
                                 ",", where.substring(0, where.length() - 1) + ",{", "}]"));
     }
 
-    private static String event(Scope place, String name, @Nullable String object) {
+    private static String event(Scope scope, String name, @Nullable String object) {
         String where =
                 new JsonObject()
-                        .put("cluster", place.cluster())
-                        .put("kind", place.kind())
-                        .put("namespace", place.namespace())
+                        .put("cluster", scope.cluster())
+                        .put("kind", scope.kind())
+                        .put("namespace", scope.namespace())
                         .put("name", name)
                         .encode();
         return "event: resource\ndata: "

@@ -327,14 +327,14 @@ final class DeploymentFeed {
                 dismiss(viewer, 401, "You have been logged out.");
                 continue;
             }
-            Response answer =
+            Response response =
                     calls.api(
                             viewer.session().token(),
                             HttpMethod.GET,
                             "/deployments/" + deployment,
                             null);
-            if (answer.status() == 401 || answer.status() == 403 || answer.status() == 404) {
-                dismiss(viewer, answer.status(), refusal(answer.status()));
+            if (response.status() == 401 || response.status() == 403 || response.status() == 404) {
+                dismiss(viewer, response.status(), refusal(response.status()));
             }
         }
     }

@@ -102,7 +102,8 @@ final class FeedRoutes {
                         name);
         JsonArray found = details.find(test::equals);
         if (found.isEmpty()) {
-            throw new Refusal(404, "test " + name + " does not exist, or it has been deleted");
+            throw new RequestRefused(
+                    404, "test " + name + " does not exist, or it has been deleted");
         }
         new ReportResponse(context, name).ofTest(found.getJsonObject(0).getJsonObject("object"));
     }
@@ -123,7 +124,7 @@ final class FeedRoutes {
         DeploymentFeed feed = feeds.get(deployment);
         ResourceDetails details = feed == null ? null : feed.details();
         if (details == null) {
-            throw new Refusal(503, "the state of the deployment has not been loaded yet");
+            throw new RequestRefused(503, "the state of the deployment has not been loaded yet");
         }
         return details;
     }

@@ -250,14 +250,14 @@ final class LoginRoutes {
                 new JsonObject()
                         .put("apiVersion", "authentication.k8s.io/v1")
                         .put("kind", "SelfSubjectReview");
-        Response answer =
+        Response response =
                 calls.cluster(
                         token,
                         HttpMethod.POST,
                         "/apis/authentication.k8s.io/v1/selfsubjectreviews",
                         question);
         return Optional.ofNullable(
-                answer.body()
+                response.body()
                         .getJsonObject("status", new JsonObject())
                         .getJsonObject("userInfo", new JsonObject())
                         .getString("username"));

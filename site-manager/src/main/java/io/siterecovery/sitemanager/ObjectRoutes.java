@@ -75,7 +75,7 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
             JsonObject metadata = latest.getJsonObject("metadata");
             if (!base.getString("uid").equals(metadata.getString("uid"))
                     || !base.getLong("generation").equals(metadata.getLong("generation"))) {
-                throw new Refusal(
+                throw new RequestRefused(
                         409,
                         "the object was changed while you were editing it; reload the page and"
                                 + " make your change again");

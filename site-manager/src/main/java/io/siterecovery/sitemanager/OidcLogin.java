@@ -223,16 +223,16 @@ final class OidcLogin {
                             + Base64.getEncoder()
                                     .encodeToString(login.getBytes(StandardCharsets.UTF_8)));
         }
-        JsonObject answer =
+        JsonObject response =
                 call(
                         options.setMethod(HttpMethod.POST)
                                 .setAbsoluteURI(endpoint("token_endpoint")),
                         form(request));
-        String id = answer.getString("id_token");
+        String id = response.getString("id_token");
         if (id == null) {
             throw new Refused("the issuer did not return an ID token");
         }
-        String refresh = answer.getString("refresh_token");
+        String refresh = response.getString("refresh_token");
         JsonObject claims = claims(SecretText.of(id));
         long expires = claims.getLong("exp", 0L);
         long issued = claims.getLong("iat", 0L);

@@ -35,14 +35,14 @@ final class ReplicaWatch {
     private final long timer;
     private @Nullable HttpClientRequest upstream;
     private long usedAt;
-    private long heardAt;
+    private long reportedAt;
     private boolean closed;
 
     ReplicaWatch(Vertx vertx, UserClient calls, SecretText token, String deployment, Clock clock) {
         this.vertx = vertx;
         this.clock = clock;
         this.usedAt = clock.millis();
-        this.heardAt = usedAt;
+        this.reportedAt = usedAt;
         this.timer = vertx.setPeriodic(CHECK_MS, _ -> closeIfIdle());
         calls.stream(token, "/deployments/" + deployment + "/replicas")
                 .compose(
@@ -65,7 +65,7 @@ final class ReplicaWatch {
                 .recover(
                         _ ->
                                 Future.failedFuture(
-                                        new Refusal(
+                                        new RequestRefused(
                                                 503,
                                                 "the onboarding API has not sent the state of the replicas yet")));
     }
@@ -81,7 +81,7 @@ final class ReplicaWatch {
     }
 
     private void onEvent(Buffer text) {
-        heardAt = clock.millis();
+        reportedAt = clock.millis();
         ServerEvent event = ServerEvent.parse(text);
         if (event.type().equals("resource")) {
             details.apply(new JsonObject(event.data()));
@@ -91,7 +91,7 @@ final class ReplicaWatch {
     }
 
     private void closeIfIdle() {
-        if (clock.millis() - usedAt > UNUSED_MS || clock.millis() - heardAt > SILENT_MS) {
+        if (clock.millis() - usedAt > UNUSED_MS || clock.millis() - reportedAt > SILENT_MS) {
             close();
         }
     }

@@ -51,7 +51,7 @@ record ReportResponse(RoutingContext context, String name) {
 
     private void requireFinished(JsonObject object, String field, String what) {
         if (!object.getJsonObject("status", new JsonObject()).containsKey(field)) {
-            throw new Refusal(
+            throw new RequestRefused(
                     409, what + " " + name + " has not finished, so it has no report yet");
         }
     }

@@ -33,7 +33,7 @@ final class RequestBodies {
     /**
      * Waits for the body; an empty one is an empty object.
      *
-     * @throws Refusal with 413 as soon as it exceeds {@link #MAX_BYTES}
+     * @throws RequestRefused with 413 as soon as it exceeds {@link #MAX_BYTES}
      */
     static JsonObject read(RoutingContext context) {
         return read(context, MAX_BYTES);
@@ -55,7 +55,7 @@ final class RequestBodies {
                         chunk -> {
                             if (body.length() + chunk.length() > limit) {
                                 complete.tryFail(
-                                        new Refusal(
+                                        new RequestRefused(
                                                 413,
                                                 "the request body must not exceed "
                                                         + limit

@@ -29,7 +29,8 @@ record SiteLogins(UserClient calls, AccessReviews access) {
                     token == null ? null : calls.site(clusterId, token, method, path, body);
             if (response == null || response.status() == 401) {
                 session.siteTokens().remove(clusterId);
-                throw new Refusal(LOGIN_REQUIRED, "log in to " + site + " with a valid token");
+                throw new RequestRefused(
+                        LOGIN_REQUIRED, "log in to " + site + " with a valid token");
             }
             return response;
         }
@@ -46,7 +47,7 @@ record SiteLogins(UserClient calls, AccessReviews access) {
 
     /**
      * @param site its name in the request's deployment
-     * @throws Refusal if the deployment has no such site, or its address is not configured
+     * @throws RequestRefused if the deployment has no such site, or its address is not configured
      */
     Login of(RoutingContext context, String site) {
         Session session = SiteManager.session(context);
@@ -58,7 +59,7 @@ record SiteLogins(UserClient calls, AccessReviews access) {
             if (site.equals(cluster.getString("name"))) {
                 String id = cluster.getString("clusterId", "");
                 if (!calls.knowsSite(id)) {
-                    throw new Refusal(
+                    throw new RequestRefused(
                             NOT_CONFIGURED,
                             "Site Manager does not know the address of %s. A platform administrator can add cluster %s to the chart value sites"
                                     .formatted(site, id));
@@ -66,6 +67,6 @@ record SiteLogins(UserClient calls, AccessReviews access) {
                 return new Login(calls, session, site, id);
             }
         }
-        throw new Refusal(404, "the deployment has no site " + CallFailures.plain(site));
+        throw new RequestRefused(404, "the deployment has no site " + CallFailures.plain(site));
     }
 }

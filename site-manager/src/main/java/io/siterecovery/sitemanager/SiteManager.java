@@ -281,7 +281,7 @@ final class SiteManager extends VerticleBase {
         Throwable cause = context.failure();
         if (context.response().headWritten()) {
             context.response().reset();
-        } else if (cause instanceof Refusal refusal) {
+        } else if (cause instanceof RequestRefused refusal) {
             refuse(context, refusal.status(), String.valueOf(refusal.getMessage()));
         } else if (cause instanceof IllegalArgumentException) {
             refuse(context, 400, String.valueOf(cause.getMessage()));

@@ -52,11 +52,11 @@ final class UserClient {
         /**
          * The body of a successful response.
          *
-         * @throws Refusal otherwise
+         * @throws RequestRefused otherwise
          */
         JsonObject orRefuse() {
             if (!ok()) {
-                throw Refusal.of(this);
+                throw RequestRefused.of(this);
             }
             return body;
         }
@@ -140,7 +140,7 @@ final class UserClient {
     /**
      * Reads a deployment.
      *
-     * @throws Refusal unless the user may view it
+     * @throws RequestRefused unless the user may view it
      */
     JsonObject deployment(SecretText token, String name) {
         return api(token, HttpMethod.GET, "/deployments/" + name, null).orRefuse();

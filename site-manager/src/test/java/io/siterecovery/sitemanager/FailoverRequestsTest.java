@@ -19,17 +19,17 @@ class FailoverRequestsTest {
 
     @Test
     void a_planned_move_says_no_more_than_was_asked() {
-        JsonObject order =
+        JsonObject request =
                 FailoverRequests.of(
                         new JsonObject(
                                 "{\"group\":\"web\",\"namespace\":\"shop\",\"target\":\"dr\"}"),
                         Optional.of("ada"),
                         NOW);
-        assertThat(order.getJsonObject("metadata").getString("name"))
+        assertThat(request.getJsonObject("metadata").getString("name"))
                 .isEqualTo("web-failover-261221-120000123");
-        assertThat(order.getJsonObject("metadata").getJsonObject("annotations"))
+        assertThat(request.getJsonObject("metadata").getJsonObject("annotations"))
                 .isEqualTo(new JsonObject().put("siterecovery.trilio.io/ordered-by", "ada"));
-        assertThat(order.getJsonObject("spec"))
+        assertThat(request.getJsonObject("spec"))
                 .isEqualTo(
                         new JsonObject()
                                 .put("protectionGroup", "web")
@@ -38,7 +38,7 @@ class FailoverRequestsTest {
     }
 
     @Test
-    void a_run_passes_on_each_plan_and_answers_with_the_failovers_of_the_other_groups() {
+    void a_run_passes_on_each_plan_and_returns_the_failovers_of_the_other_groups() {
         String body =
                 """
         {"target": "dr", "groups": [

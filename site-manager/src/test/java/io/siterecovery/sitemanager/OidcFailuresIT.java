@@ -50,10 +50,10 @@ class OidcFailuresIT {
                     200 | <html>                                               | Retry   | did not return an OpenID Connect document
                     503 | {"error": "temporarily_unavailable"}                 | Retry   | status 503: temporarily_unavailable
                     """)
-    void the_issuers_reason_is_shown(int code, String answer, String kind, String message)
+    void the_issuers_reason_is_shown(int code, String response, String kind, String message)
             throws Exception {
         status = code;
-        body = answer;
+        body = response;
         OidcLogin login = login("http://127.0.0.1:" + serve(new HttpServerOptions()), null);
         assertThatThrownBy(() -> login.refresh(SecretText.of("refresh")))
                 .hasMessageContaining(message)

@@ -173,15 +173,15 @@ class OidcLoginIT {
 
     @Test
     void a_browser_reads_why_its_login_failed_on_the_login_page() throws Exception {
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 http.send(
                         HttpRequest.newBuilder(URI.create(url + "/api/login/callback?state=x"))
                                 .header("Accept", "text/html")
                                 .build(),
                         BodyHandlers.ofString());
-        assertThat(answer.headers().firstValue("Location")).contains("/");
+        assertThat(response.headers().firstValue("Location")).contains("/");
         assertThat(
-                        get("/api/login", answer.headers().firstValue("Set-Cookie").orElseThrow())
+                        get("/api/login", response.headers().firstValue("Set-Cookie").orElseThrow())
                                 .body())
                 .contains("not started in this browser");
     }
@@ -207,7 +207,7 @@ class OidcLoginIT {
     }
 
     @Test
-    void a_token_that_has_expired_tells_of_clocks() throws Exception {
+    void an_expired_token_suggests_checking_the_clocks() throws Exception {
         tokens(Map.of(), -60);
         assertThat(refusal())
                 .contains("the ID token already expired at 20")
@@ -253,9 +253,9 @@ class OidcLoginIT {
 
     private String refusal() throws Exception {
         Login login = begin();
-        HttpResponse<String> answer = get(login.callback(), login.cookie());
-        assertThat(answer.statusCode()).isEqualTo(403);
-        return answer.body();
+        HttpResponse<String> response = get(login.callback(), login.cookie());
+        assertThat(response.statusCode()).isEqualTo(403);
+        return response.body();
     }
 
     /** Sets the claims and the lifetime of the issuer's next tokens. */

@@ -75,7 +75,7 @@ class ShownResourcesTest {
     }
 
     @Test
-    void a_change_that_is_not_seen_is_no_event() {
+    void an_invisible_change_causes_no_event() {
         String vm = resources.apply(resource("VirtualMachine", "shop", "<a>\"\n", "{}"));
         assertThat(vm).startsWith("event: resource\ndata: {").endsWith("}\n\n");
         assertThat(new JsonObject(vm.substring(vm.indexOf('{'))).getString("name"))

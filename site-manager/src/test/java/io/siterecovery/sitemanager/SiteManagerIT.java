@@ -182,9 +182,9 @@ class SiteManagerIT {
 
     private String refusal() throws Exception {
         Login login = begin();
-        HttpResponse<String> answer = get(login.callback(), login.cookie());
-        assertThat(answer.statusCode()).isEqualTo(403);
-        return answer.body();
+        HttpResponse<String> response = get(login.callback(), login.cookie());
+        assertThat(response.statusCode()).isEqualTo(403);
+        return response.body();
     }
 
     @Test
@@ -270,18 +270,22 @@ class SiteManagerIT {
             browsers.add(follow(session));
         }
         await().atMost(TIMEOUT)
-                .until(() -> browsers.stream().allMatch(heard -> heard.contains("event: state")));
+                .until(
+                        () ->
+                                browsers.stream()
+                                        .allMatch(received -> received.contains("event: state")));
         upstreams.getFirst().write(GROUP.formatted("shop", "shop"));
         await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 browsers.stream()
-                                        .allMatch(heard -> heard.toString().contains("shop")));
+                                        .allMatch(
+                                                received -> received.toString().contains("shop")));
         assertThat(upstreams).hasSize(1);
     }
 
     @Test
-    void whose_token_has_expired_is_told_so_and_the_others_see_on() throws Exception {
+    void a_user_whose_token_has_expired_is_notified_and_others_are_unaffected() throws Exception {
         List<String> ada = follow(logIn("ada", url));
         await().atMost(TIMEOUT).until(() -> ada.contains("event: state"));
         List<String> bob = follow(logIn("bob", url));
@@ -318,7 +322,7 @@ class SiteManagerIT {
                     route.path()
                             .replace(":kind", "recoveryplans")
                             .replaceAll(":[a-z]+", "a-dry-run-000000-000000000");
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     http.send(
                             HttpRequest.newBuilder(URI.create(url + "/api/deployments/prod" + path))
                                     .header("Origin", url)
@@ -328,8 +332,8 @@ class SiteManagerIT {
                                             BodyPublishers.ofString("{\"group\":\"web\"}"))
                                     .build(),
                             BodyHandlers.ofString());
-            assertThat(answer.statusCode()).as(route.name()).isEqualTo(403);
-            assertThat(answer.body()).contains("you do not have permission to");
+            assertThat(response.statusCode()).as(route.name()).isEqualTo(403);
+            assertThat(response.body()).contains("you do not have permission to");
         }
     }
 
@@ -370,7 +374,7 @@ class SiteManagerIT {
             quorumFault = fault;
             HttpResponse<String> shown = get("/api/deployments/prod", cookie);
             assertThat(shown.statusCode()).isEqualTo(fault);
-            HttpResponse<String> ordered =
+            HttpResponse<String> requested =
                     http.send(
                             HttpRequest.newBuilder(
                                             URI.create(url + "/api/deployments/prod/failovers"))
@@ -379,8 +383,8 @@ class SiteManagerIT {
                                     .POST(BodyPublishers.ofString("{\"group\":\"web\"}"))
                                     .build(),
                             BodyHandlers.ofString());
-            assertThat(ordered.statusCode()).isEqualTo(fault);
-            assertThat(ordered.body()).contains("as it says");
+            assertThat(requested.statusCode()).isEqualTo(fault);
+            assertThat(requested.body()).contains("as it says");
         }
     }
 
@@ -428,9 +432,9 @@ class SiteManagerIT {
                         .header("Cookie", logIn("ada", url).replaceFirst(";.*", ""))
                         .header("Accept-Encoding", "gzip, deflate, br")
                         .build();
-        HttpResponse<InputStream> answer = http.send(request, BodyHandlers.ofInputStream());
-        assertThat(answer.headers().firstValue("Content-Encoding")).hasValue("gzip");
-        try (InputStream in = new GZIPInputStream(answer.body())) {
+        HttpResponse<InputStream> response = http.send(request, BodyHandlers.ofInputStream());
+        assertThat(response.headers().firstValue("Content-Encoding")).hasValue("gzip");
+        try (InputStream in = new GZIPInputStream(response.body())) {
             assertThat(new String(in.readAllBytes(), UTF_8)).contains("event: beat", "\"web\"");
         }
     }
@@ -454,15 +458,15 @@ class SiteManagerIT {
 
     /** The lines of a feed. The list grows. */
     private List<String> follow(String cookie) {
-        List<String> heard = new CopyOnWriteArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(url + "/api/deployments/prod/feed"))
                         .header("Cookie", cookie.replaceFirst(";.*", ""))
                         .build();
         var _ =
                 http.sendAsync(request, BodyHandlers.ofLines())
-                        .thenAcceptAsync(answer -> answer.body().forEach(heard::add));
-        return heard;
+                        .thenAcceptAsync(response -> response.body().forEach(received::add));
+        return received;
     }
 
     /** Sends a path that Java's HTTP client would refuse. */

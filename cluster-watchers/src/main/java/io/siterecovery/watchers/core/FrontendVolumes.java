@@ -67,9 +67,9 @@ public final class FrontendVolumes {
         }
         Map<String, PersistentVolumeFact> changed = new HashMap<>();
         volumes.forEach(
-                (volume, seen) -> {
-                    if (concerned.contains(pvcOf(seen))) {
-                        changed.put(volume, resolved(seen));
+                (volume, observed) -> {
+                    if (concerned.contains(pvcOf(observed))) {
+                        changed.put(volume, resolved(observed));
                     }
                 });
         return changed;

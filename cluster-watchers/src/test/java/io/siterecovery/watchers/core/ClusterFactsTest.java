@@ -39,14 +39,14 @@ class ClusterFactsTest {
     }
 
     @Test
-    void a_volume_is_ours_by_its_claim() {
+    void a_volume_belongs_to_the_deployment_of_its_pvc() {
         assertThat(see("a", "ours")).containsExactly(volumeChange("a", volume("ours")));
         assertThat(see("b", "theirs")).containsExactly(volumeChange("b", null));
         assertThat(see("c", null)).containsExactly(volumeChange("c", null));
     }
 
     @Test
-    void an_attachment_seen_before_its_volume_is_told_with_it() {
+    void an_attachment_observed_before_its_volume_is_published_with_it() {
         assertThat(attach("at", "v")).containsExactly(attachmentChange("at", null));
         assertThat(see("v", "ours"))
                 .containsExactly(
@@ -54,7 +54,7 @@ class ClusterFactsTest {
     }
 
     @Test
-    void a_volume_that_changes_hands_takes_its_attachments_along() {
+    void the_attachments_of_a_volume_follow_it_to_its_new_owner() {
         see("v", "ours");
         attach("at", "v");
         assertThat(see("v", "theirs"))
@@ -74,7 +74,7 @@ class ClusterFactsTest {
     }
 
     @Test
-    void a_volume_that_comes_back_is_judged_anew() {
+    void a_recreated_volume_is_evaluated_again() {
         see("v", "ours");
         attach("at", "v");
         facts.vanished(WatchedKind.PERSISTENT_VOLUME, "", "v");

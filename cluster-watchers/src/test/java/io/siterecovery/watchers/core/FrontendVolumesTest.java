@@ -24,13 +24,13 @@ class FrontendVolumesTest {
     @Test
     void a_volume_leads_to_the_resource_that_its_drbd_volume_names() {
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1"))).isEmpty();
-        PersistentVolumeFact seen = frontends.observe("pv", VOLUME);
-        assertThat(seen.volumeHandle()).isEqualTo("drbdvol-1");
-        assertThat(owners.put("c1/PersistentVolume//pv", seen)).containsExactly("drbdvol-1");
+        PersistentVolumeFact observed = frontends.observe("pv", VOLUME);
+        assertThat(observed.volumeHandle()).isEqualTo("drbdvol-1");
+        assertThat(owners.put("c1/PersistentVolume//pv", observed)).containsExactly("drbdvol-1");
     }
 
     @Test
-    void a_volume_that_was_seen_first_is_told_again() {
+    void a_volume_that_was_observed_first_is_published_again() {
         assertThat(frontends.observe("pv", VOLUME)).isEqualTo(VOLUME);
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1")).get("pv"))
                 .matches(PersistentVolumeFact::replicatedByOperator);
@@ -40,7 +40,7 @@ class FrontendVolumesTest {
 
     /** An account with rights in one namespace must not get disks of another one. */
     @Test
-    void a_drbd_volume_speaks_for_claims_of_its_own_namespace() {
+    void a_drbd_volume_applies_only_to_pvcs_in_its_namespace() {
         frontends.observe("pv", VOLUME);
         assertThat(frontends.changed("other", "data", named("data-drbd", "drbdvol-1"))).isEmpty();
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1")))

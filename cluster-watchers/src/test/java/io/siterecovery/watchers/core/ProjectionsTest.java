@@ -203,7 +203,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void definitions_are_told_by_digest_and_by_what_they_need() throws Exception {
+    void definitions_are_published_as_a_digest_and_their_dependencies() throws Exception {
         String vm =
                 "{spec: {running: true, template: {spec: {domain: {devices: {tpm: {persistent: true},"
                         + " interfaces: [{name: a}, {name: b, macAddress: '02:01'}]}}, volumes: [{name: v,"
@@ -286,7 +286,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void identity_and_our_own_annotations_come_along() throws Exception {
+    void identity_and_our_own_annotations_are_included() throws Exception {
         var meta =
                 EventCodec.tree((Record) project(WatchedKind.VIRTUAL_MACHINE, "spec: {}"))
                         .get("meta");
@@ -311,7 +311,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_claim_tells_its_class_and_whose_state_it_has_as_older_versions_say_it()
+    void a_pvc_fact_has_its_class_and_the_owner_of_its_state_in_the_older_format()
             throws Exception {
         GenericKubernetesResource claim = object("{}");
         claim.getMetadata().setName("persistent-state-for-win-1");
@@ -335,7 +335,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_vm_tells_which_nodes_it_accepts() throws Exception {
+    void a_vm_fact_lists_the_nodes_that_it_accepts() throws Exception {
         String vm = "{spec: {running: true, template: {spec: {nodeSelector: {zone: a}}}}}";
         assertThat(((VirtualMachineFact) project(WatchedKind.VIRTUAL_MACHINE, vm)).definition())
                 .extracting("nodes")
@@ -343,7 +343,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_vm_tells_what_else_it_needs_of_a_node() throws Exception {
+    void a_vm_fact_lists_its_other_node_requirements() throws Exception {
         String vm =
                 """
                 spec:
@@ -386,7 +386,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_vm_tells_what_it_can_do_without() throws Exception {
+    void a_vm_fact_lists_its_optional_dependencies() throws Exception {
         String vm =
                 """
                 spec:
@@ -404,7 +404,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_network_tells_which_device_it_takes() throws Exception {
+    void a_network_fact_names_its_device() throws Exception {
         GenericKubernetesResource network = object("{}");
         network.getMetadata()
                 .setAnnotations(Map.of(ConfigurationFact.NETWORK_DEVICE, "intel.com/vf", "b", "x"));
@@ -417,7 +417,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_node_tells_what_it_offers() throws Exception {
+    void a_node_fact_lists_its_resources() throws Exception {
         GenericKubernetesResource node =
                 object(
                         """
@@ -444,7 +444,7 @@ class ProjectionsTest {
     }
 
     @Test
-    void a_node_tells_no_deployment_of_disks_of_others() throws Exception {
+    void a_node_fact_hides_the_disks_of_other_deployments() throws Exception {
         GenericKubernetesResource node = object("{}");
         node.getMetadata()
                 .setAnnotations(Map.of("siterecovery.trilio.io/drbd-primaries", "pvc-of-others"));

@@ -24,7 +24,7 @@ class ResourceOwnersTest {
     }
 
     @Test
-    void the_resource_is_what_stands_before_the_first_slash() {
+    void the_resource_name_is_the_part_before_the_first_slash() {
         assertThat(owners.put("c1/PersistentVolume//a", volume("cg/0"))).containsExactly("cg");
         assertThat(owners.put("c1/PersistentVolume//b", volume("cg/1"))).isEmpty();
         assertThat(owners.owns("cg")).isTrue();

@@ -37,7 +37,7 @@ public interface Decisions {
             Ownership ownership,
             ObservedOwnership current,
             String uid,
-            boolean sourceAnswers,
+            boolean sourceReachable,
             boolean desiredStateShown);
 
     List<Effect> rollBack(ObservedOwnership current, Side source, Side target);
@@ -71,10 +71,10 @@ public interface Decisions {
                 Ownership ownership,
                 ObservedOwnership current,
                 String uid,
-                boolean sourceAnswers,
+                boolean sourceReachable,
                 boolean desiredStateShown) {
             return LockRelease.releaseLock(
-                    ownership, current, uid, sourceAnswers, desiredStateShown);
+                    ownership, current, uid, sourceReachable, desiredStateShown);
         }
 
         @Override

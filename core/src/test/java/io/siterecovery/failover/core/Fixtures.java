@@ -10,8 +10,8 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.failover.FailoverPlan;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Replication;
@@ -35,8 +35,8 @@ public final class Fixtures {
     public static final String RESOURCE = "pvc-1";
     public static final Map<String, Long> CLOSED_AT = Map.of("site1", 100L, "site2", 200L);
 
-    public static FailoverPlan plan() {
-        return new FailoverPlan(
+    public static AcceptedFailover accepted() {
+        return new AcceptedFailover(
                 "uid-1",
                 "fo",
                 "cluster1/production",
@@ -44,10 +44,10 @@ public final class Fixtures {
                 GROUP,
                 SOURCE,
                 TARGET,
-                FailoverPlan.Kind.PLANNED,
+                AcceptedFailover.Kind.PLANNED,
                 false,
                 NOW,
-                Limits.DEFAULT);
+                FailoverTimeouts.DEFAULT);
     }
 
     /** The state of a node that is connected, complete and idle. */

@@ -99,7 +99,7 @@ public final class Attributes {
     }
 
     boolean is(Key key, DrbdWord word) {
-        return values.get(key) instanceof OneOf(DrbdWord said) && said.equals(word);
+        return values.get(key) instanceof OneOf(DrbdWord attributes) && attributes.equals(word);
     }
 
     @Nullable Boolean truth(Key key) {

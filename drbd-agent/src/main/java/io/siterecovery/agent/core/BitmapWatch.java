@@ -77,13 +77,14 @@ final class BitmapWatch {
         } else if (idle && established && before == 0 && !hasPrimary(resource)) {
             received = marked;
         }
-        overtaken |= peer.said.is(Key.ROLE, Role.PRIMARY) || link.is(Key.REPLICATION, SYNC_TARGET);
+        overtaken |=
+                peer.attributes.is(Key.ROLE, Role.PRIMARY) || link.is(Key.REPLICATION, SYNC_TARGET);
         boolean verifies = link.is(Key.REPLICATION, VERIFY_S) || link.is(Key.REPLICATION, VERIFY_T);
         // The agent may have missed the verify that marked a Primary's blocks.
         boolean foundMarked =
                 !observed
                         && established
-                        && resource.said.is(Key.ROLE, Role.PRIMARY)
+                        && resource.attributes.is(Key.ROLE, Role.PRIMARY)
                         && link.is(Key.PEER_DISK, DiskState.UP_TO_DATE);
         foundConnected |=
                 !observed
@@ -105,7 +106,7 @@ final class BitmapWatch {
                 && !hasOtherPrimaryDisk(resource, peer, volume)) {
             // A resync can end without the last writes of a diskless Primary. They stay marked.
             newer = true;
-            overtaken &= isVerifyNeeded() || peer.said.is(Key.ROLE, Role.PRIMARY);
+            overtaken &= isVerifyNeeded() || peer.attributes.is(Key.ROLE, Role.PRIMARY);
             unexplained &= isVerifyNeeded();
         }
         // Writes for an Outdated peer are only marked, so its cleared bitmap may never be seen
@@ -197,16 +198,16 @@ final class BitmapWatch {
     }
 
     private static boolean hasPrimary(ResourceTable.Resource resource) {
-        return resource.said.is(Key.ROLE, Role.PRIMARY)
+        return resource.attributes.is(Key.ROLE, Role.PRIMARY)
                 || resource.peers.values().stream()
-                        .anyMatch(peer -> peer.said.is(Key.ROLE, Role.PRIMARY));
+                        .anyMatch(peer -> peer.attributes.is(Key.ROLE, Role.PRIMARY));
     }
 
     /** Such a Primary has its own bitmap for the peer, and that one counts. */
     private static boolean hasOtherPrimaryDisk(
             ResourceTable.Resource resource, ResourceTable.Peer peer, int volume) {
         return resource.peers.values().stream()
-                .filter(other -> !other.equals(peer) && other.said.is(Key.ROLE, Role.PRIMARY))
+                .filter(other -> !other.equals(peer) && other.attributes.is(Key.ROLE, Role.PRIMARY))
                 .anyMatch(other -> isComplete(other.volumes.get(volume), Key.PEER_DISK));
     }
 

@@ -68,7 +68,7 @@ public final class EventLineParser {
         if (kind == null) {
             return new Unparsed(shape("unknown object", object), false);
         }
-        Attributes said = new Attributes();
+        Attributes attributes = new Attributes();
         Identity identity = new Identity();
         while (!words.atEnd()) {
             if (!words.nextPair()) {
@@ -77,10 +77,10 @@ public final class EventLineParser {
             Key key = kind.key(words.key);
             boolean once =
                     key != null
-                            ? said.add(key, Value.parse(key.form(), words.value))
+                            ? attributes.add(key, Value.parse(key.form(), words.value))
                             : identity.takes(kind, words.key)
                                     ? identity.add(words.key, words.value)
-                                    : said.addUnknown(words.key, words.value);
+                                    : attributes.addUnknown(words.key, words.value);
             if (!once) {
                 return damaged("damaged " + object);
             }
@@ -88,7 +88,7 @@ public final class EventLineParser {
         ObjectId id = identity.id(kind);
         return id == null
                 ? damaged(object + " without identity")
-                : new ObjectLine(at, action, id, said);
+                : new ObjectLine(at, action, id, attributes);
     }
 
     private static EventLine renamed(@Nullable String at, Tokens words) {

@@ -81,7 +81,7 @@ final class FormerPrimaries {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    void located(Map<String, Optional<Boolean>> answers) {
-        isLocal.putAll(answers);
+    void located(Map<String, Optional<Boolean>> results) {
+        isLocal.putAll(results);
     }
 }

@@ -59,7 +59,7 @@ public final class GenerationWatch {
         List<Integer> connected = new ArrayList<>();
         resource.peers.forEach(
                 (id, peer) -> {
-                    if (peer.said.is(Key.CONNECTION, ConnectionState.CONNECTED)) {
+                    if (peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)) {
                         connected.add(id);
                     }
                 });
@@ -86,10 +86,10 @@ public final class GenerationWatch {
                                     present.put(link, tracked);
                                     Basis basis =
                                             new Basis(
-                                                    resource.said.word(Role.class, Key.ROLE),
+                                                    resource.attributes.word(Role.class, Key.ROLE),
                                                     local.word(DiskState.class, Key.DISK),
                                                     connected,
-                                                    peer.said.is(
+                                                    peer.attributes.is(
                                                             Key.CONNECTION,
                                                             ConnectionState.STAND_ALONE));
                                     update(tracked, basis, written / 1024);
@@ -129,7 +129,7 @@ public final class GenerationWatch {
     }
 
     /** Takes the output of a query; it is empty if the command failed. */
-    void answered(Query query, String output) {
+    void onResponse(Query query, String output) {
         Tracked tracked = links.get(new Link(query.peer(), query.volume()));
         if (tracked == null || tracked.round != query.round()) {
             return;

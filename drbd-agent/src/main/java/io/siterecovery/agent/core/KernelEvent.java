@@ -23,7 +23,7 @@ final class KernelEvent {
     private final Set<ObjectId> named = new HashSet<>();
     private @Nullable String stamp;
     private @Nullable Instant at;
-    private int place;
+    private int position;
 
     boolean goesOnWith(EventLine line) {
         if (lines.isEmpty()) {
@@ -36,7 +36,7 @@ final class KernelEvent {
             return stamp != null && stamp.equals(line.at());
         }
         return line instanceof ObjectLine object
-                && place(object) >= place
+                && rank(object) >= position
                 && !named.contains(object.id());
     }
 
@@ -47,7 +47,7 @@ final class KernelEvent {
         }
         lines.add(line);
         if (line.at() == null && line instanceof ObjectLine object) {
-            place = place(object);
+            position = rank(object);
             named.add(object.id());
         }
     }
@@ -69,11 +69,11 @@ final class KernelEvent {
         lines = new ArrayList<>();
         named.clear();
         stamp = null;
-        place = 0;
+        position = 0;
         return taken;
     }
 
-    private static int place(ObjectLine line) {
+    private static int rank(ObjectLine line) {
         boolean gone = line.action() == Action.DESTROY;
         return switch (line.id().kind()) {
             case RESOURCE -> gone ? 7 : 0;

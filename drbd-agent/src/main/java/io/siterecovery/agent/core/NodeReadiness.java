@@ -137,10 +137,10 @@ public final class NodeReadiness {
     }
 
     /**
-     * @param answers whether each peer is a node of this cluster; empty if that cannot be known
+     * @param results whether each peer is a node of this cluster; empty if that cannot be known
      */
-    public void located(Map<String, Optional<Boolean>> answers) {
-        former.located(answers);
+    public void located(Map<String, Optional<Boolean>> results) {
+        former.located(results);
     }
 
     /** Sets the resources that an earlier run of the agent has published. */
@@ -156,10 +156,10 @@ public final class NodeReadiness {
     /**
      * Updates the state of the resources.
      *
-     * @param told whether the stream has reported everything that exists
+     * @param reported whether the stream has reported everything that exists
      */
-    public void observe(boolean told, Collection<DrbdResourceState> states, Instant now) {
-        complete = told;
+    public void observe(boolean reported, Collection<DrbdResourceState> states, Instant now) {
+        complete = reported;
         Set<String> primary = new TreeSet<>();
         Map<String, String> missing = new TreeMap<>();
         Set<String> names = new TreeSet<>();

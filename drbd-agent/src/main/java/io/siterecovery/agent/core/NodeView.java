@@ -228,7 +228,7 @@ public final class NodeView {
     public void generationRead(GenerationWatch.Query query, String output) {
         ResourceMemory memory = memories.get(query.resource());
         if (memory != null) {
-            memory.generations().answered(query, output);
+            memory.generations().onResponse(query, output);
             table.touch(query.resource());
         }
     }

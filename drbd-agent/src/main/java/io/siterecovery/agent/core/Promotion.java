@@ -15,12 +15,12 @@ final class Promotion {
 
     /** Absent without a quorum, which DRBD 8.4 does not have. */
     static @Nullable Boolean isPossible(ResourceTable.Resource resource) {
-        Boolean printed = resource.said.truth(Key.MAY_PROMOTE);
+        Boolean printed = resource.attributes.truth(Key.MAY_PROMOTE);
         if (printed != null) {
             return printed;
         }
         boolean possible = !resource.volumes.isEmpty() && !isPrimaryAnywhere(resource);
-        possible &= !resource.said.is(Key.FORCE_IO_FAILURES, true);
+        possible &= !resource.attributes.is(Key.FORCE_IO_FAILURES, true);
         for (Attributes volume : resource.volumes.values()) {
             Boolean quorum = volume.truth(Key.QUORUM);
             if (quorum == null) {
@@ -32,9 +32,9 @@ final class Promotion {
     }
 
     private static boolean isPrimaryAnywhere(ResourceTable.Resource resource) {
-        return resource.said.is(Key.ROLE, Role.PRIMARY)
+        return resource.attributes.is(Key.ROLE, Role.PRIMARY)
                 || resource.peers.values().stream()
-                        .anyMatch(peer -> peer.said.is(Key.ROLE, Role.PRIMARY));
+                        .anyMatch(peer -> peer.attributes.is(Key.ROLE, Role.PRIMARY));
     }
 
     private Promotion() {}

@@ -62,7 +62,7 @@ final class QuorumWatch {
         int visible = voters;
         boolean alone = true;
         for (ResourceTable.Peer peer : resource.peers.values()) {
-            boolean connected = peer.said.is(Key.CONNECTION, ConnectionState.CONNECTED);
+            boolean connected = peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED);
             alone &= !connected;
             boolean diskless =
                     !peer.volumes.isEmpty()

@@ -34,7 +34,7 @@ public final class ResourceTable {
 
     /** The reported values of one resource. */
     static final class Resource {
-        final Attributes said = new Attributes();
+        final Attributes attributes = new Attributes();
         final Map<Integer, Attributes> volumes = new TreeMap<>();
         final Map<Integer, Peer> peers = new TreeMap<>();
     }
@@ -42,7 +42,7 @@ public final class ResourceTable {
     /** The reported values of one connection. */
     static final class Peer {
         final String name;
-        final Attributes said = new Attributes();
+        final Attributes attributes = new Attributes();
         final Map<Integer, Attributes> volumes = new TreeMap<>();
 
         /** By local and remote address. */
@@ -68,7 +68,7 @@ public final class ResourceTable {
             case ObjectLine object -> apply(object);
             case Renamed renamed -> rename(renamed);
             case DumpEnd _ -> endDump();
-            case Helper helper -> unknown.note(helper);
+            case Helper helper -> unknown.track(helper);
             case Skipped _, ModuleUnloaded _ -> needsRecheck = true;
             case Unparsed unparsed -> needsRecheck |= unparsed.damaged();
         }
@@ -131,7 +131,7 @@ public final class ResourceTable {
     }
 
     private void apply(ObjectLine line) {
-        unknown.note(line);
+        unknown.track(line);
         if (line.action() == Action.DESTROY) {
             destroy(line.id());
             return;
@@ -171,13 +171,13 @@ public final class ResourceTable {
             return null;
         }
         return switch (id) {
-            case ObjectId.Resource _ -> resource.said;
+            case ObjectId.Resource _ -> resource.attributes;
             case ObjectId.Device device -> resource.volumes.get(device.volume());
             case ObjectId.Connection connection -> {
                 Peer peer = resource.peers.get(connection.peerNodeId());
                 yield peer == null || !peer.name.equals(connection.connectionName())
                         ? null
-                        : peer.said;
+                        : peer.attributes;
             }
             case ObjectId.PeerDevice device -> {
                 Peer peer = resource.peers.get(device.peerNodeId());
@@ -199,12 +199,12 @@ public final class ResourceTable {
             return null;
         }
         return switch (id) {
-            case ObjectId.Resource _ -> resource.said;
+            case ObjectId.Resource _ -> resource.attributes;
             case ObjectId.Device device ->
                     attributesOf(resource.volumes, device.volume(), MAX_PARTS, Attributes::new);
             case ObjectId.Connection connection -> {
                 Peer peer = peer(resource, connection.peerNodeId(), connection.connectionName());
-                yield peer == null ? null : peer.said;
+                yield peer == null ? null : peer.attributes;
             }
             case ObjectId.PeerDevice device -> {
                 Peer peer = peer(resource, device.peerNodeId(), device.connectionName());
@@ -222,9 +222,9 @@ public final class ResourceTable {
     }
 
     private static <K, V> @Nullable V attributesOf(
-            Map<K, V> map, K key, int most, Supplier<V> fresh) {
+            Map<K, V> map, K key, int max, Supplier<V> fresh) {
         V known = map.get(key);
-        if (known == null && map.size() < most) {
+        if (known == null && map.size() < max) {
             known = fresh.get();
             map.put(key, known);
         }

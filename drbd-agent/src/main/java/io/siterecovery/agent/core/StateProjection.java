@@ -28,7 +28,7 @@ public final class StateProjection {
             ResourceTable.Resource resource,
             @Nullable ResourceOptions options,
             ResourceMemory memory) {
-        Attributes said = resource.said;
+        Attributes attributes = resource.attributes;
         boolean quorumOff = options != null && "off".equals(options.resource().quorum());
         return new DrbdResourceState(
                 node,
@@ -36,11 +36,11 @@ public final class StateProjection {
                 incarnation,
                 0,
                 Instant.EPOCH,
-                said.word(Role.class, Key.ROLE),
-                said.reasons(Key.SUSPENDED),
-                said.truth(Key.FORCE_IO_FAILURES),
+                attributes.word(Role.class, Key.ROLE),
+                attributes.reasons(Key.SUSPENDED),
+                attributes.truth(Key.FORCE_IO_FAILURES),
                 Promotion.isPossible(resource),
-                said.number(Key.PROMOTION_SCORE),
+                attributes.number(Key.PROMOTION_SCORE),
                 volumes(resource.volumes),
                 peers(resource, options, memory),
                 options == null ? null : options.resource(),
@@ -56,16 +56,16 @@ public final class StateProjection {
     private static List<Volume> volumes(Map<Integer, Attributes> volumes) {
         List<Volume> all = new ArrayList<>(volumes.size());
         volumes.forEach(
-                (number, said) ->
+                (number, attributes) ->
                         all.add(
                                 new Volume(
                                         number,
-                                        said.word(DiskState.class, Key.DISK),
-                                        said.truth(Key.QUORUM),
-                                        said.truth(Key.OPEN),
-                                        said.amount(Key.SIZE),
-                                        said.amount(Key.UPPER_PENDING),
-                                        said.truth(Key.CLIENT))));
+                                        attributes.word(DiskState.class, Key.DISK),
+                                        attributes.truth(Key.QUORUM),
+                                        attributes.truth(Key.OPEN),
+                                        attributes.amount(Key.SIZE),
+                                        attributes.amount(Key.UPPER_PENDING),
+                                        attributes.truth(Key.CLIENT))));
         return all;
     }
 
@@ -82,9 +82,9 @@ public final class StateProjection {
                             new Peer(
                                     peer.name,
                                     nodeId,
-                                    peer.said.word(ConnectionState.class, Key.CONNECTION),
-                                    peer.said.word(Role.class, Key.ROLE),
-                                    peer.said.amount(Key.AP_IN_FLIGHT),
+                                    peer.attributes.word(ConnectionState.class, Key.CONNECTION),
+                                    peer.attributes.word(Role.class, Key.ROLE),
+                                    peer.attributes.amount(Key.AP_IN_FLIGHT),
                                     peerVolumes(nodeId, peer.volumes, memory),
                                     configured == null ? null : configured.protocol(),
                                     configured == null ? null : configured.allowTwoPrimaries(),
@@ -99,21 +99,21 @@ public final class StateProjection {
             int peer, Map<Integer, Attributes> volumes, ResourceMemory memory) {
         List<PeerVolume> all = new ArrayList<>(volumes.size());
         volumes.forEach(
-                (number, said) -> {
+                (number, attributes) -> {
                     BitmapWatch bitmap = memory.sync(peer).bitmap(number);
-                    Long marked = said.amount(Key.OUT_OF_SYNC);
+                    Long marked = attributes.amount(Key.OUT_OF_SYNC);
                     all.add(
                             new PeerVolume(
                                     number,
-                                    said.word(ReplicationState.class, Key.REPLICATION),
-                                    said.word(DiskState.class, Key.PEER_DISK),
-                                    said.reasons(Key.RESYNC_SUSPENDED),
-                                    said.percent(Key.DONE),
+                                    attributes.word(ReplicationState.class, Key.REPLICATION),
+                                    attributes.word(DiskState.class, Key.PEER_DISK),
+                                    attributes.reasons(Key.RESYNC_SUSPENDED),
+                                    attributes.percent(Key.DONE),
                                     marked == null ? null : marked + bitmap.forgottenBytes(),
-                                    said.amount(Key.PENDING),
-                                    said.amount(Key.UNACKED),
-                                    said.truth(Key.PEER_CLIENT),
-                                    said.mebibytes(Key.DBDT1),
+                                    attributes.amount(Key.PENDING),
+                                    attributes.amount(Key.UNACKED),
+                                    attributes.truth(Key.PEER_CLIENT),
+                                    attributes.mebibytes(Key.DBDT1),
                                     memory.generations().of(peer, number),
                                     bitmap.isVerifyNeeded() ? true : null,
                                     bitmap.isNewer() ? true : null,

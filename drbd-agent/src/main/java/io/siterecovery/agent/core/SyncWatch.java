@@ -83,15 +83,15 @@ final class SyncWatch {
                         .allMatch(volume -> volume.is(Key.PEER_CLIENT, true))) {
             return null;
         }
-        if (!peer.said.is(Key.CONNECTION, ConnectionState.CONNECTED)
+        if (!peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)
                 || !allUpToDate(resource, peer)) {
             return false;
         }
-        if (!synchronous && !peer.said.contains(Key.AP_IN_FLIGHT)) {
+        if (!synchronous && !peer.attributes.contains(Key.AP_IN_FLIGHT)) {
             return null;
         }
         boolean known = true;
-        boolean clean = synchronous || peer.said.isZero(Key.AP_IN_FLIGHT);
+        boolean clean = synchronous || peer.attributes.isZero(Key.AP_IN_FLIGHT);
         for (Attributes volume : peer.volumes.values()) {
             known &= volume.contains(Key.OUT_OF_SYNC);
             clean &= volume.isZero(Key.OUT_OF_SYNC);

@@ -17,7 +17,7 @@ public final class UnknownTokens {
     private final Set<String> keys = new TreeSet<>();
     private final Set<String> words = new TreeSet<>();
 
-    void note(ObjectLine line) {
+    void track(ObjectLine line) {
         if (!line.attributes().hasUnknown()) {
             return;
         }
@@ -33,7 +33,7 @@ public final class UnknownTokens {
                         });
     }
 
-    void note(Helper line) {
+    void track(Helper line) {
         if (line.handler() instanceof Word.Unknown<Handler>(String raw)) {
             addBounded(words, "helper.helper:" + raw);
         }

@@ -69,7 +69,7 @@ final class UnrepairedLinks {
         if (waiting.isEmpty()) {
             return false;
         }
-        boolean primary = resource.said.is(Key.ROLE, Role.PRIMARY);
+        boolean primary = resource.attributes.is(Key.ROLE, Role.PRIMARY);
         boolean changed = false;
         for (var peer : resource.peers.entrySet()) {
             for (int volume : peer.getValue().volumes.keySet()) {

@@ -32,21 +32,22 @@ public record Versions(Map<String, String> words, OptionalInt utilsCode, Optiona
     }
 
     public static Versions read(String output) {
-        Map<String, String> said = new HashMap<>();
+        Map<String, String> reported = new HashMap<>();
         Matcher line = LINE.matcher(output);
         while (line.find()) {
-            said.put(line.group(1), line.group(2));
+            reported.put(line.group(1), line.group(2));
         }
-        OptionalInt utils = code(said.get("DRBDADM_VERSION_CODE"));
-        OptionalInt kernel = code(said.get("DRBD_KERNEL_VERSION_CODE"));
+        OptionalInt utils = code(reported.get("DRBDADM_VERSION_CODE"));
+        OptionalInt kernel = code(reported.get("DRBD_KERNEL_VERSION_CODE"));
         Map<String, String> words = new HashMap<>();
         if (utils.isPresent()) {
-            words.put("drbd-utils", said.getOrDefault("DRBDADM_VERSION", text(utils.getAsInt())));
+            words.put(
+                    "drbd-utils", reported.getOrDefault("DRBDADM_VERSION", text(utils.getAsInt())));
         }
         if (kernel.isPresent()) {
             words.put(
                     "drbd-kernel",
-                    said.getOrDefault("DRBD_KERNEL_VERSION", text(kernel.getAsInt())));
+                    reported.getOrDefault("DRBD_KERNEL_VERSION", text(kernel.getAsInt())));
         }
         return new Versions(words, utils, kernel);
     }

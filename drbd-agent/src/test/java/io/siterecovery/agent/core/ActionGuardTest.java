@@ -67,7 +67,7 @@ class ActionGuardTest {
 
     @ParameterizedTest
     @EnumSource(DrbdAction.class)
-    void allows_an_action_in_the_state_that_it_is_meant_for(DrbdAction action) {
+    void allows_an_action_in_its_intended_state(DrbdAction action) {
         assertThat(failing(new ActionCase(action))).isEmpty();
     }
 

@@ -20,7 +20,7 @@ class BitmapWatchTest {
     private NodeView view = new NodeView("alpha", "i", new UnparsedLines());
 
     BitmapWatchTest() {
-        say(
+        emit(
                 "exists resource name:r0 role:Secondary",
                 "exists connection" + PEER + " connection:Connecting role:Unknown ap-in-flight:0",
                 "exists connection" + THIRD + " connection:Connected role:Primary",
@@ -77,8 +77,8 @@ class BitmapWatchTest {
     @Test
     void they_are_not_newer_after_the_peer_has_been_primary() {
         connect("Established", 0);
-        say("change connection" + PEER + " role:Primary");
-        say("change connection" + PEER + " role:Secondary");
+        emit("change connection" + PEER + " role:Primary");
+        emit("change connection" + PEER + " role:Secondary");
         link("VerifyS", 0);
         link("Established", 48);
         assertThat(volume().newer()).isNull();
@@ -88,7 +88,7 @@ class BitmapWatchTest {
     @CsvSource({"Secondary, 4072,", "Secondary, 4100, true", "Primary, 4072, true"})
     void marks_from_the_peers_bitmap_do_not_make_this_node_newer(
             String thirdRole, int kibAtReconnect, Boolean newer) {
-        say("change connection" + THIRD + " role:" + thirdRole);
+        emit("change connection" + THIRD + " role:" + thirdRole);
         link("Off", 0);
         connect("Established", 0);
         link("Established", 4096);
@@ -116,10 +116,10 @@ class BitmapWatchTest {
     @Test
     void a_resync_of_later_marks_for_an_outdated_peer_does_not_cover_the_cleared_ones() {
         connect("Established", 56);
-        say("change peer-device" + PEER + " volume:0 peer-disk:Outdated");
+        emit("change peer-device" + PEER + " volume:0 peer-disk:Outdated");
         link("Established", 80);
         link("SyncSource", 80);
-        say("change peer-device" + PEER + " volume:0 peer-disk:UpToDate");
+        emit("change peer-device" + PEER + " volume:0 peer-disk:UpToDate");
         link("Established", 0);
 
         assertThat(volume().verifyNeeded()).isTrue();
@@ -142,13 +142,13 @@ class BitmapWatchTest {
 
     @Test
     void the_bitmap_of_a_secondary_does_not_count_beside_that_of_a_primary() {
-        say("change peer-device" + THIRD + " volume:0 peer-disk:UpToDate");
+        emit("change peer-device" + THIRD + " volume:0 peer-disk:UpToDate");
         connect("Established", 0);
         assertThat(volume().verifyNeeded()).isNull();
     }
 
     @Test
-    void what_an_administrators_verify_finds_stays_unexplained_across_a_reconnect() {
+    void differences_found_by_a_manual_verify_stay_unexplained_across_a_reconnect() {
         restart(newProcess(), "Primary", "Established", 0);
         link("VerifyS", 0);
         link("Established", 4);
@@ -210,7 +210,7 @@ class BitmapWatchTest {
     @CsvSource({"Primary, 1", "Secondary, 0"})
     void after_a_restart_only_a_node_that_has_stayed_primary_knows_its_data_to_be_newer(
             String role, int behind) {
-        say("change resource name:r0 role:" + role);
+        emit("change resource name:r0 role:" + role);
         connect("Established", 0);
         link("VerifyS", 0);
         link("Established", 48);
@@ -237,9 +237,9 @@ class BitmapWatchTest {
         connect("Established", 0);
         DrbdResourceState last = view.state("r0").orElseThrow();
         view = newProcess();
-        say("exists -");
+        emit("exists -");
         view.inherit(List.of(last));
-        say(
+        emit(
                 "create resource name:r0 role:Secondary",
                 "create connection" + PEER + " connection:StandAlone role:Unknown",
                 "create device name:r0 volume:0 disk:UpToDate",
@@ -251,7 +251,7 @@ class BitmapWatchTest {
 
     @Test
     void an_interrupted_verify_resumes_behind_its_position_until_more_blocks_are_forgotten() {
-        say("change device name:r0 volume:0 size:" + (1L << 30));
+        emit("change device name:r0 volume:0 size:" + (1L << 30));
         connect("Established", 0);
         verifying("50.00");
         link("Off", 8);
@@ -274,7 +274,7 @@ class BitmapWatchTest {
 
     @Test
     void a_verify_that_the_agent_has_not_started_may_have_begun_at_zero() {
-        say("change device name:r0 volume:0 size:" + (1L << 30));
+        emit("change device name:r0 volume:0 size:" + (1L << 30));
         connect("Established", 0);
         verifying("50.00");
         link("Off", 0);
@@ -285,7 +285,7 @@ class BitmapWatchTest {
     }
 
     private void verifying(String percent) {
-        say("change peer-device" + PEER + " volume:0 replication:VerifyS done:" + percent);
+        emit("change peer-device" + PEER + " volume:0 replication:VerifyS done:" + percent);
     }
 
     private static NodeView newProcess() {
@@ -294,7 +294,7 @@ class BitmapWatchTest {
 
     private void restart(NodeView next, String role, String replication, int kib) {
         view = next;
-        say(
+        emit(
                 "exists resource name:r0 role:" + role,
                 "exists connection" + PEER + " connection:Connected role:Secondary ap-in-flight:0",
                 "exists device name:r0 volume:0 disk:UpToDate",
@@ -308,19 +308,19 @@ class BitmapWatchTest {
     }
 
     private void connect(String replication, int kib) {
-        say(
+        emit(
                 "change connection" + PEER + " connection:Connected role:Secondary",
                 "change peer-device%s volume:0 replication:%s peer-disk:UpToDate out-of-sync:%d"
                         .formatted(PEER, replication, kib));
     }
 
     private void link(String replication, int kib) {
-        say(
+        emit(
                 "change peer-device%s volume:0 replication:%s out-of-sync:%d"
                         .formatted(PEER, replication, kib));
     }
 
-    private void say(String... lines) {
+    private void emit(String... lines) {
         for (String line : lines) {
             view.read(line, Instant.EPOCH);
         }

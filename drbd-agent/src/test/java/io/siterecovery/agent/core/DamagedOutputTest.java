@@ -44,7 +44,7 @@ class DamagedOutputTest {
     }
 
     @Test
-    void a_word_changed() throws IOException {
+    void a_changed_value() throws IOException {
         forEachTranscript(lines -> some(lines, line -> swapLetters(line)));
     }
 
@@ -92,7 +92,7 @@ class DamagedOutputTest {
     }
 
     @Test
-    void a_line_of_a_megabyte_is_counted_and_passed_over() throws IOException {
+    void a_line_of_a_megabyte_is_counted_and_skipped() throws IOException {
         for (Path transcript : Transcripts.all()) {
             List<String> lines = Transcripts.lines(transcript);
             List<String> damaged = new ArrayList<>(lines);
@@ -148,7 +148,7 @@ class DamagedOutputTest {
             }
             if (EventLineParser.parse(line) instanceof EventLine.ObjectLine object) {
                 usable++;
-                assertSaid(object, line.replaceAll("\u001b\\[[0-9;]*m", ""));
+                assertReported(object, line.replaceAll("\u001b\\[[0-9;]*m", ""));
             }
         }
         assertThat(replay.lines()).isGreaterThan(count - 1);
@@ -156,7 +156,7 @@ class DamagedOutputTest {
         assertThat(replay.unparsed().counts()).hasSizeLessThan(102);
     }
 
-    private static void assertSaid(EventLine.ObjectLine object, String line) {
+    private static void assertReported(EventLine.ObjectLine object, String line) {
         object.attributes()
                 .unknown()
                 .forEach((key, raw) -> assertThat(line.contains(key + ":")).as(line).isTrue());

@@ -29,7 +29,7 @@ class EventLineParserTest {
                                 TIME,
                                 Action.CHANGE,
                                 new ObjectId.Resource("r0"),
-                                said(
+                                reported(
                                         Key.ROLE,
                                         word(Role.PRIMARY),
                                         Key.SUSPENDED,
@@ -40,11 +40,11 @@ class EventLineParserTest {
                                 null,
                                 Action.EXISTS,
                                 new ObjectId.Device("r0", 3),
-                                said(Key.DISK, word(DiskState.DISKLESS))));
+                                reported(Key.DISK, word(DiskState.DISKLESS))));
     }
 
     @Test
-    void the_last_words_of_a_module_are_understood() {
+    void the_last_lines_of_an_unloading_module_are_parsed() {
         assertThat(parse("all: module unloaded")).isEqualTo(new EventLine.ModuleUnloaded());
         assertThat(parse("r0: module unloaded")).isEqualTo(new EventLine.ModuleUnloaded());
     }
@@ -66,7 +66,7 @@ class EventLineParserTest {
                                         "bravo",
                                         "ipv6:[fe80::1]:7000",
                                         "ipv4:10.9.0.2:7000"),
-                                said(Key.ESTABLISHED, new Value.Truth(false))));
+                                reported(Key.ESTABLISHED, new Value.Truth(false))));
     }
 
     @Test
@@ -77,7 +77,7 @@ class EventLineParserTest {
                                 null,
                                 Action.CHANGE,
                                 new ObjectId.PeerDevice("r0", 1, "bravo", 0),
-                                said()));
+                                reported()));
     }
 
     @Test
@@ -94,7 +94,7 @@ class EventLineParserTest {
                                 null,
                                 Action.CHANGE,
                                 new ObjectId.Connection("r0", 1, "b"),
-                                said(Key.AP_IN_FLIGHT, new Value.Amount(1536))));
+                                reported(Key.AP_IN_FLIGHT, new Value.Amount(1536))));
         assertThat(
                         parse(
                                 "change peer-device name:r0 peer-node-id:1 conn-name:b volume:0"
@@ -104,7 +104,7 @@ class EventLineParserTest {
                                 null,
                                 Action.CHANGE,
                                 new ObjectId.PeerDevice("r0", 1, "b", 0),
-                                said(
+                                reported(
                                         Key.OUT_OF_SYNC,
                                         new Value.Amount(16344L * 1024),
                                         Key.PENDING,
@@ -129,7 +129,7 @@ class EventLineParserTest {
                 "blocked:sideways",
                 "backing_dev:"
             })
-    void a_word_that_is_none_of_its_key_is_unknown(String pair) {
+    void an_unexpected_value_for_a_key_is_unknown(String pair) {
         ObjectLine line = (ObjectLine) parse("change device name:r0 volume:0 " + pair);
         assertThat(line.attributes().values().values())
                 .containsExactly(new Value.Unknown(pair.substring(pair.indexOf(':') + 1)));
@@ -142,7 +142,7 @@ class EventLineParserTest {
     }
 
     @Test
-    void the_end_of_the_dump_renaming_helpers_and_lost_messages_are_told_apart() {
+    void the_end_of_the_dump_renaming_helpers_and_lost_messages_are_distinguished() {
         assertThat(parse(TIME + " exists -")).isEqualTo(new DumpEnd(TIME));
         assertThat(parse("rename resource name:a0 new_name:a1"))
                 .isEqualTo(new Renamed(null, "a0", "a1"));
@@ -152,9 +152,9 @@ class EventLineParserTest {
         assertThat(parse("response helper name:r0 helper:split-brain status:256"))
                 .isInstanceOfSatisfying(
                         Helper.class,
-                        answer -> {
-                            assertThat(answer.status()).isEqualTo(256);
-                            assertThat(answer.handler().is(Handler.SPLIT_BRAIN)).isTrue();
+                        response -> {
+                            assertThat(response.status()).isEqualTo(256);
+                            assertThat(response.handler().is(Handler.SPLIT_BRAIN)).isTrue();
                         });
     }
 
@@ -200,12 +200,12 @@ class EventLineParserTest {
         assertThat(lines.counts().values().stream().mapToLong(n -> n).sum()).isEqualTo(10_000);
     }
 
-    private static Attributes said(Object... keysAndValues) {
-        Attributes said = new Attributes();
+    private static Attributes reported(Object... keysAndValues) {
+        Attributes attributes = new Attributes();
         for (int i = 0; i < keysAndValues.length; i += 2) {
-            said.add((Key) keysAndValues[i], (Value) keysAndValues[i + 1]);
+            attributes.add((Key) keysAndValues[i], (Value) keysAndValues[i + 1]);
         }
-        return said;
+        return attributes;
     }
 
     private static Value.OneOf word(DrbdWord word) {

@@ -66,7 +66,7 @@ class GenerationWatchTest {
     }
 
     @Test
-    void ignores_an_answer_from_before_the_last_connection() {
+    void ignores_a_response_from_before_the_last_connection() {
         link("Connecting");
         Query overtaken = view.generationDue().orElseThrow();
         link("Connected");
@@ -77,7 +77,7 @@ class GenerationWatchTest {
     }
 
     @Test
-    void gives_up_after_three_unusable_answers_until_the_state_changes() {
+    void gives_up_after_three_unusable_responses_until_the_state_changes() {
         link("Connecting");
         answer("");
         answer("Device has no disk");

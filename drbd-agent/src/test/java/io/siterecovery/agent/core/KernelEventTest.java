@@ -39,7 +39,7 @@ class KernelEventTest {
 
     /** Without timestamps, the order of the lines shows the beginning of nearly every event. */
     @Test
-    void on_real_drbd_hardly_a_state_is_seen_that_never_was() throws IOException {
+    void real_drbd_output_rarely_yields_a_state_that_never_existed() throws IOException {
         for (Path transcript : Transcripts.all()) {
             List<String> lines = Transcripts.lines(transcript);
             Set<String> were = states(lines);

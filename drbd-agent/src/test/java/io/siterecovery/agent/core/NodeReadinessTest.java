@@ -64,7 +64,7 @@ class NodeReadinessTest {
     }
 
     @Test
-    void it_stays_closed_until_the_stream_has_told_everything() {
+    void it_stays_closed_until_the_stream_has_reported_everything() {
         begin(Set.of(), "r0");
         node.observe(false, List.of(), T);
         assertThat(node.decide(T).tainted()).isTrue();
@@ -95,9 +95,9 @@ class NodeReadinessTest {
         begin(Set.of(), "r0", "r9");
         look(T, state("r0", SECONDARY, CONNECTING));
         assertThat(node.decide(LIMIT.minusMillis(1)).tainted()).isTrue();
-        DesiredState wish = node.decide(LIMIT);
-        assertThat(wish.tainted()).isFalse();
-        assertThat(wish.warning())
+        DesiredState desired = node.decide(LIMIT);
+        assertThat(desired.tainted()).isFalse();
+        assertThat(desired.warning())
                 .contains(
                         new Warning(
                                 WarningReason.OPENED,
@@ -128,25 +128,25 @@ class NodeReadinessTest {
     }
 
     @Test
-    void without_word_from_drbd_it_opens_at_the_limit() {
+    void without_output_from_drbd_it_opens_at_the_limit() {
         begin(Set.of());
         node.observe(false, List.of(), T);
-        DesiredState wish = node.decide(LIMIT);
-        assertThat(wish.tainted()).isFalse();
-        assertThat(wish.warning().orElseThrow().reasons()).containsKey("");
+        DesiredState desired = node.decide(LIMIT);
+        assertThat(desired.tainted()).isFalse();
+        assertThat(desired.warning().orElseThrow().reasons()).containsKey("");
     }
 
     @Test
-    void it_never_opens_by_itself_while_a_former_primary_has_met_no_peer() {
+    void it_never_opens_automatically_while_a_former_primary_has_met_no_peer() {
         begin(Set.of("r0"), "r0");
         look(T, state("r0", SECONDARY, CONNECTING));
-        DesiredState wish = node.decide(LIMIT);
-        assertThat(wish.tainted()).isTrue();
-        assertThat(wish.warning())
+        DesiredState desired = node.decide(LIMIT);
+        assertThat(desired.tainted()).isTrue();
+        assertThat(desired.warning())
                 .contains(
                         new Warning(
                                 WarningReason.PEERS_UNSEEN, Map.of("r0", "bravo is Connecting")));
-        assertThat(wish.primaries()).as("remembered further").contains(Set.of("r0"));
+        assertThat(desired.primaries()).as("remembered further").contains(Set.of("r0"));
         DesiredState later = node.decide(T.plus(Duration.ofDays(30)));
         assertThat(later.tainted()).isTrue();
         assertThat(later.warning()).isEmpty();
@@ -192,7 +192,7 @@ class NodeReadinessTest {
     }
 
     @Test
-    void it_remembers_who_is_primary_now_also_when_it_is_open() {
+    void it_records_the_current_primaries_even_when_it_is_open() {
         begin(Set.of(), "r0");
         look(T, state("r0", PRIMARY, CONNECTED));
         assertThat(node.decide(T)).isEqualTo(new DesiredState(false, some("r0"), none()));
@@ -204,7 +204,7 @@ class NodeReadinessTest {
     void a_missing_role_does_not_change_the_remembered_primaries() {
         begin(Set.of(), "r0");
         look(T, state("r0", PRIMARY, CONNECTED));
-        DrbdResourceState silent = state("r0", SECONDARY, CONNECTED);
+        DrbdResourceState notReporting = state("r0", SECONDARY, CONNECTED);
         look(
                 T,
                 new DrbdResourceState(
@@ -219,7 +219,7 @@ class NodeReadinessTest {
                         null,
                         null,
                         List.of(),
-                        silent.peers()));
+                        notReporting.peers()));
         assertThat(node.decide(T).primaries()).contains(Set.of("r0"));
     }
 
@@ -263,7 +263,7 @@ class NodeReadinessTest {
     }
 
     @Test
-    void after_a_reboot_the_taint_stands_in_for_a_missing_guard_until_one_is_in_effect() {
+    void after_a_reboot_the_taint_replaces_a_missing_guard_until_one_is_in_effect() {
         reboot();
         node.surveyed(UNGUARDED, T);
         DesiredState waiting = node.decide(T.plus(Duration.ofDays(30)));

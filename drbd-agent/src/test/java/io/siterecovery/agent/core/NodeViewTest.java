@@ -20,7 +20,7 @@ class NodeViewTest {
     private final NodeView view = new NodeView("n1", "i", unparsed);
 
     @Test
-    void units_are_bytes_and_words_are_typed() {
+    void units_are_bytes_and_values_are_typed() {
         read(
                 "exists resource name:r0 role:Primary suspended:quorum,user force-io-failures:no"
                         + " may_promote:no promotion_score:10102",
@@ -75,7 +75,7 @@ class NodeViewTest {
     }
 
     @Test
-    void an_unknown_word_stays_as_it_was_said() {
+    void an_unknown_value_is_kept_as_reported() {
         read(
                 "exists resource name:r0",
                 "exists device name:r0 volume:0 disk:Sparkling",
@@ -121,7 +121,7 @@ class NodeViewTest {
     }
 
     @Test
-    void figures_that_are_not_told_and_lines_without_news_change_nothing() {
+    void unpublished_figures_and_repeated_lines_change_nothing() {
         read("exists resource name:r0 role:Primary", "exists device name:r0 volume:0", "exists -");
         taken("r0");
         read("change resource name:r0 role:Primary", "change device name:r0 volume:0 written:77");
@@ -199,7 +199,7 @@ class NodeViewTest {
     }
 
     @Test
-    void options_are_told_when_they_become_known_and_when_they_change() {
+    void options_are_reported_when_they_become_known_and_when_they_change() {
         read("exists resource name:r0", "exists connection" + PEER, "exists -");
         assertThat(taken("r0").options()).isNull();
         configure("majority");
@@ -262,7 +262,7 @@ class NodeViewTest {
     }
 
     @Test
-    void an_alarm_of_the_kernel_is_told() {
+    void an_alarm_of_the_kernel_is_reported() {
         read("exists resource name:r0", "exists -");
         assertThat(view.read("call helper" + PEER + " helper:initial-split-brain", null))
                 .isEqualTo(NodeView.Reading.MERGED);
@@ -273,7 +273,7 @@ class NodeViewTest {
     }
 
     @Test
-    void strange_keys_and_words_are_kept_for_people() {
+    void unknown_keys_and_values_are_kept_for_diagnosis() {
         read(
                 "exists resource name:r0 mood:good role:Tertiary",
                 "exists device name:r0 volume:0 size:12x",

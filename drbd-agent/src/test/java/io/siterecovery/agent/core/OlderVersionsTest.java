@@ -76,7 +76,7 @@ class OlderVersionsTest {
     @Test
     void the_stream_of_the_in_tree_module() {
         NodeView view = new NodeView("n", "i", new UnparsedLines());
-        say(
+        emit(
                 view,
                 "exists resource name:r0 role:Primary suspended:no write-ordering:flush",
                 "exists connection name:r0 peer-node-id:0 conn-name:peer connection:Connected"
@@ -94,14 +94,14 @@ class OlderVersionsTest {
         assertThat(state.peers().getFirst().apInFlightBytes()).isNull();
         assertThat(state.peers().getFirst().inSync()).as("what is in flight is not said").isNull();
 
-        say(
+        emit(
                 view,
                 "change connection name:r0 peer-node-id:0 conn-name:peer",
                 "change connection name:r0 peer-node-id:0 conn-name:peer connection:Disconnecting",
                 "destroy peer-device name:r0 peer-node-id:0 conn-name:peer volume:0",
                 "destroy connection name:r0 peer-node-id:0 conn-name:peer");
         assertThat(view.state("r0").orElseThrow().peers()).isEmpty();
-        say(
+        emit(
                 view,
                 "create connection name:r0 peer-node-id:0 conn-name:peer connection:Unconnected"
                         + " role:Unknown");
@@ -116,7 +116,7 @@ class OlderVersionsTest {
         assertThat(view.read("- skipped 3", null)).isEqualTo(NodeView.Reading.STREAM_BROKEN);
     }
 
-    private static void say(NodeView view, String... lines) {
+    private static void emit(NodeView view, String... lines) {
         for (String line : lines) {
             assertThat(view.read(line, null)).as(line).isEqualTo(NodeView.Reading.MERGED);
         }

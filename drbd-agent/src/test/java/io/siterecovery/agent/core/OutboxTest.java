@@ -107,7 +107,7 @@ class OutboxTest {
         Random random = new Random(repetition.getCurrentRepetition());
         Map<String, Integer> latest = new HashMap<>();
         Map<String, Integer> kafka = new HashMap<>();
-        List<Sending> onTheWay = new ArrayList<>();
+        List<Sending> inFlight = new ArrayList<>();
         for (int step = 1; step <= 2000; step++) {
             String resource = "r" + random.nextInt(5);
             switch (random.nextInt(4)) {
@@ -115,19 +115,19 @@ class OutboxTest {
                     put(resource, step);
                     latest.put(resource, step);
                 }
-                case 2 -> onTheWay.addAll(outbox.take(T));
+                case 2 -> inFlight.addAll(outbox.take(T));
                 default -> {
-                    if (!onTheWay.isEmpty()) {
-                        answer(onTheWay.removeFirst(), random.nextInt(3) > 0, kafka);
+                    if (!inFlight.isEmpty()) {
+                        answer(inFlight.removeFirst(), random.nextInt(3) > 0, kafka);
                     }
                 }
             }
-            assertThat(onTheWay).hasSizeLessThanOrEqualTo(5);
+            assertThat(inFlight).hasSizeLessThanOrEqualTo(5);
         }
         for (int round = 0; round < 3; round++) {
-            onTheWay.addAll(outbox.take(T));
-            onTheWay.forEach(sending -> answer(sending, true, kafka));
-            onTheWay.clear();
+            inFlight.addAll(outbox.take(T));
+            inFlight.forEach(sending -> answer(sending, true, kafka));
+            inFlight.clear();
         }
         assertThat(kafka).isEqualTo(latest);
         assertThat(outbox.oldestUnsettled()).isEmpty();

@@ -41,22 +41,24 @@ class QuorumWatchTest {
     void before_this_stream_it_may_have_been_forced() {
         dump("yes", "Connecting", "Connecting");
         assertThat(flag()).isNull();
-        say("change connection" + CHARLIE + " connection:Connected");
+        emit("change connection" + CHARLIE + " connection:Connected");
         assertThat(flag()).as("a tie-breaker and one of two replicas").isNull();
-        say("change connection" + BRAVO + " connection:Connected");
+        emit("change connection" + BRAVO + " connection:Connected");
         assertThat(flag()).isFalse();
     }
 
     @Test
     void a_tie_breaker_keeps_quorum_and_never_gives_it_back() {
         dump("yes", "Connected", "Connected");
-        say("change connection" + BRAVO + " connection:NetworkFailure");
+        emit("change connection" + BRAVO + " connection:NetworkFailure");
         assertThat(flag()).as("kept").isFalse();
-        say("change connection" + CHARLIE + " connection:NetworkFailure", "change" + DEVICE + "no");
-        say("change connection" + CHARLIE + " connection:Connected");
-        say("change" + DEVICE + "yes");
+        emit(
+                "change connection" + CHARLIE + " connection:NetworkFailure",
+                "change" + DEVICE + "no");
+        emit("change connection" + CHARLIE + " connection:Connected");
+        emit("change" + DEVICE + "yes");
         assertThat(flag()).as("promoted by force beside the tie-breaker").isTrue();
-        say("change connection" + BRAVO + " connection:Connected");
+        emit("change connection" + BRAVO + " connection:Connected");
         assertThat(flag()).isFalse();
     }
 
@@ -64,23 +66,23 @@ class QuorumWatchTest {
     void a_forced_promotion_voids_it_until_a_majority_is_connected() {
         dump("yes", "Connected", "Connected");
         assertThat(flag()).isFalse();
-        say(
+        emit(
                 "change connection" + BRAVO + " connection:NetworkFailure",
                 "change connection" + CHARLIE + " connection:NetworkFailure",
                 "change" + DEVICE + "no");
         assertThat(flag()).isFalse();
-        say("change" + DEVICE + "yes");
+        emit("change" + DEVICE + "yes");
         assertThat(flag()).isTrue();
-        say("destroy connection" + BRAVO, "destroy connection" + CHARLIE);
+        emit("destroy connection" + BRAVO, "destroy connection" + CHARLIE);
         assertThat(flag()).as("who has no peers left is no majority").isTrue();
-        say("create connection" + BRAVO + " connection:Connected");
+        emit("create connection" + BRAVO + " connection:Connected");
         assertThat(flag()).isFalse();
     }
 
     @Test
     void quorum_that_comes_with_a_peer_is_what_it_seems() {
         dump("no", "Connecting", "Connecting");
-        say("change connection" + BRAVO + " connection:Connected", "change" + DEVICE + "yes");
+        emit("change connection" + BRAVO + " connection:Connected", "change" + DEVICE + "yes");
         assertThat(flag()).isFalse();
     }
 
@@ -89,14 +91,14 @@ class QuorumWatchTest {
         dump("no", "Connecting", "Connecting");
         for (int node = 3; node <= 4; node++) {
             String peer = " name:r0 peer-node-id:%d conn-name:n%d".formatted(node, node);
-            say("create connection" + peer + " connection:Connecting");
+            emit("create connection" + peer + " connection:Connecting");
         }
-        say("change connection" + BRAVO + " connection:Connected", "change" + DEVICE + "yes");
+        emit("change connection" + BRAVO + " connection:Connected", "change" + DEVICE + "yes");
         assertThat(flag()).isTrue();
     }
 
     @Test
-    void where_quorum_is_off_there_is_nothing_to_tell() throws IOException {
+    void where_quorum_is_off_there_is_nothing_to_report() throws IOException {
         dump("yes", "Connected", "Connected");
         view.configured(
                 ShowDocument.read(
@@ -107,7 +109,7 @@ class QuorumWatchTest {
     }
 
     private void dump(String quorum, String bravo, String charlie) {
-        say(
+        emit(
                 "exists resource name:r0 role:Secondary",
                 "exists connection" + BRAVO + " connection:" + bravo,
                 "exists connection" + CHARLIE + " connection:" + charlie,
@@ -117,7 +119,7 @@ class QuorumWatchTest {
                 "exists -");
     }
 
-    private void say(String... lines) {
+    private void emit(String... lines) {
         for (String line : lines) {
             view.read(line, null);
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class StreamEndTest {
 
     @Test
-    void no_kernel_module_is_told_from_its_words() {
+    void a_missing_kernel_module_is_recognized_from_the_output() {
         assertThat(
                         end(
                                 20,

@@ -23,12 +23,12 @@ class SyncWatchTest {
     void with_protocol_c_it_is_in_sync_until_the_event_that_ends_it() {
         dump();
         configure("C");
-        say(T.plusSeconds(1), "change connection" + PEER + " ap-in-flight:512");
+        emit(T.plusSeconds(1), "change connection" + PEER + " ap-in-flight:512");
         assertThat(peer().inSync()).as("unacknowledged writes are not lost").isTrue();
-        say(T.plusSeconds(9), CUT);
+        emit(T.plusSeconds(9), CUT);
         assertThat(peer().inSync()).isFalse();
         assertThat(peer().lastInSyncAt()).isEqualTo(T.plusSeconds(9));
-        say(T.plusSeconds(20), "change peer-device" + PEER + " volume:0 out-of-sync:8");
+        emit(T.plusSeconds(20), "change peer-device" + PEER + " volume:0 out-of-sync:8");
         assertThat(peer().lastInSyncAt()).isEqualTo(T.plusSeconds(9));
     }
 
@@ -37,7 +37,7 @@ class SyncWatchTest {
         dump();
         configure("A");
         view.sampled(T.plusSeconds(5));
-        say(T.plusSeconds(9), CUT);
+        emit(T.plusSeconds(9), CUT);
         assertThat(peer().lastInSyncAt()).isEqualTo(T.plusSeconds(5));
     }
 
@@ -45,12 +45,12 @@ class SyncWatchTest {
     void data_in_flight_ends_it_and_its_arrival_begins_it_again() {
         dump();
         configure("A");
-        say(T.plusSeconds(5), "change connection" + PEER + " ap-in-flight:1984");
+        emit(T.plusSeconds(5), "change connection" + PEER + " ap-in-flight:1984");
         assertThat(peer().inSync()).isFalse();
         assertThat(peer().lastInSyncAt()).isEqualTo(T);
         view.sampled(T.plusSeconds(6));
         assertThat(peer().lastInSyncAt()).isEqualTo(T);
-        say(T.plusSeconds(10), "change connection" + PEER + " ap-in-flight:0");
+        emit(T.plusSeconds(10), "change connection" + PEER + " ap-in-flight:0");
         assertThat(peer().inSync()).isTrue();
         assertThat(peer().lastInSyncAt()).as("it is so now").isNull();
     }
@@ -58,13 +58,13 @@ class SyncWatchTest {
     @Test
     void while_the_protocol_is_not_known_nothing_may_be_in_flight() {
         dump();
-        say(T.plusSeconds(5), "change connection" + PEER + " ap-in-flight:1984");
+        emit(T.plusSeconds(5), "change connection" + PEER + " ap-in-flight:1984");
         assertThat(peer().inSync()).isFalse();
     }
 
     @Test
     void without_reports_of_the_peer_its_sync_state_is_unknown() {
-        say(
+        emit(
                 T,
                 "exists resource name:r0",
                 "exists connection" + PEER + " connection:Connected",
@@ -80,7 +80,7 @@ class SyncWatchTest {
     @Test
     void a_peer_without_a_disk_has_nothing_to_be_in_sync_with() {
         dump();
-        say(T, "change peer-device" + PEER + " volume:0 peer-disk:Diskless peer-client:yes");
+        emit(T, "change peer-device" + PEER + " volume:0 peer-disk:Diskless peer-client:yes");
         assertThat(peer().inSync()).isNull();
     }
 
@@ -103,7 +103,7 @@ class SyncWatchTest {
     }
 
     private void dump() {
-        say(
+        emit(
                 T,
                 "exists resource name:r0 role:Primary",
                 "exists connection" + PEER + " connection:Connected role:Secondary ap-in-flight:0",
@@ -124,7 +124,7 @@ class SyncWatchTest {
                                 Map.of(1, new ResourceOptions.Peer(protocol, false)))));
     }
 
-    private void say(Instant at, String... lines) {
+    private void emit(Instant at, String... lines) {
         for (String line : lines) {
             view.read(line, at);
         }

@@ -20,7 +20,7 @@ class VersionsTest {
             """;
 
     @Test
-    void utils_and_kernel_are_told_apart() {
+    void utils_and_kernel_are_distinguished() {
         Versions versions = Versions.read(RECENT);
         assertThat(versions.words())
                 .containsEntry("drbd-utils", "9.34.0")
@@ -66,7 +66,7 @@ class VersionsTest {
     }
 
     @Test
-    void a_version_without_words_is_read_from_its_code() {
+    void a_version_without_text_is_read_from_its_code() {
         assertThat(Versions.read("DRBDADM_VERSION_CODE=0x091600\n").words())
                 .containsEntry("drbd-utils", "9.22.0");
     }

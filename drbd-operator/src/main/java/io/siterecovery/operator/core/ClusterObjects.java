@@ -43,7 +43,7 @@ public interface ClusterObjects {
     Optional<String> provisioningFailure(PersistentVolumeClaim claim);
 
     default Optional<PersistentVolume> volumeOf(PersistentVolumeClaim claim) {
-        return Inspection.isBound(claim)
+        return ObjectFields.isBound(claim)
                 ? volume(claim.getSpec().getVolumeName())
                 : Optional.empty();
     }
@@ -57,7 +57,7 @@ public interface ClusterObjects {
     /** The node of the VM that has a PVC, also while that VM starts or shuts down. */
     default Optional<String> nodeOfVm(String claim) {
         return vmPods().stream()
-                .filter(pod -> !Inspection.hasEnded(pod) && Inspection.uses(pod, claim))
+                .filter(pod -> !ObjectFields.hasEnded(pod) && ObjectFields.uses(pod, claim))
                 .flatMap(pod -> Stream.ofNullable(pod.getSpec().getNodeName()))
                 .findFirst();
     }

@@ -1,8 +1,8 @@
 package io.siterecovery.operator.core;
 
 import static io.siterecovery.operator.core.ClusterStep.failed;
-import static io.siterecovery.operator.core.Inspection.isOf;
-import static io.siterecovery.operator.core.Inspection.name;
+import static io.siterecovery.operator.core.ObjectFields.isOf;
+import static io.siterecovery.operator.core.ObjectFields.name;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -57,7 +57,7 @@ public record ClusterPolicy(
             Volume volume, Optional<PersistentVolume> pv, ClusterObjects cluster) {
         Optional<Placement> placement = pv.map(Placement::of);
         if (placement.isPresent()
-                && !ReplicaStatus.saysRemoved(volume)
+                && !ReplicaStatus.reportsRemoved(volume)
                 && cluster.node(placement.get().node()).isPresent()) {
             return new Wait();
         }

@@ -78,9 +78,9 @@ record HolderPod(HolderSettings settings, Volume volume, String backing) {
                                         .withNodeAffinity(affinity.build())
                                         .withNewPodAffinity()
                                         .addNewRequiredDuringSchedulingIgnoredDuringExecution()
-                                        .withTopologyKey(Manifests.HOSTNAME)
+                                        .withTopologyKey(ReplicaManifests.HOSTNAME)
                                         .withNewLabelSelector()
-                                        .withMatchLabels(Map.of(Manifests.VM, vm()))
+                                        .withMatchLabels(Map.of(ReplicaManifests.VM, vm()))
                                         .endLabelSelector()
                                         .endRequiredDuringSchedulingIgnoredDuringExecution()
                                         .endPodAffinity()
@@ -102,7 +102,7 @@ record HolderPod(HolderSettings settings, Volume volume, String backing) {
 
     private Pod pod(PodSpecBuilder spec) {
         ObjectMeta meta = owned(volume);
-        meta.getLabels().put(Manifests.VM, vm());
+        meta.getLabels().put(ReplicaManifests.VM, vm());
         meta.getLabels().put("sidecar.istio.io/inject", "false");
         meta.getAnnotations().put("linkerd.io/inject", "disabled");
         meta.getAnnotations().put(IMAGE_SOURCE, settings.source());
@@ -111,7 +111,7 @@ record HolderPod(HolderSettings settings, Volume volume, String backing) {
 
     /** kubectl drain refuses to evict a pod without a controller. */
     private static ObjectMeta owned(Volume volume) {
-        ObjectMeta meta = Manifests.meta(volume, volume.holderPod());
+        ObjectMeta meta = ReplicaManifests.meta(volume, volume.holderPod());
         meta.setOwnerReferences(
                 List.of(
                         new OwnerReferenceBuilder()
@@ -136,7 +136,7 @@ record HolderPod(HolderSettings settings, Volume volume, String backing) {
         volumes.add(volumeOf("metadata", volume.metadataClaim()));
         volumes.add(
                 new VolumeBuilder()
-                        .withName(Manifests.SECRET_VOLUME)
+                        .withName(ReplicaManifests.SECRET_VOLUME)
                         .withNewSecret()
                         .withSecretName(volume.secret())
                         .withOptional(true)
@@ -181,7 +181,7 @@ record HolderPod(HolderSettings settings, Volume volume, String backing) {
         // The kubelet prepares only the volumes that a container uses.
         for (String name : volumes) {
             String path = "/holder/" + name;
-            if (volume.isFilesystem() || name.equals(Manifests.SECRET_VOLUME)) {
+            if (volume.isFilesystem() || name.equals(ReplicaManifests.SECRET_VOLUME)) {
                 container.addNewVolumeMount().withName(name).withMountPath(path).endVolumeMount();
             } else {
                 container

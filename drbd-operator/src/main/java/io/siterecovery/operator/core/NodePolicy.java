@@ -28,7 +28,7 @@ public final class NodePolicy {
     private final NodeFacts node;
     private final Memory memory;
     private final SyncRates rates;
-    private final Commands commands;
+    private final ReplicaCommands commands;
     private final ReplicaStatus status;
     private final Optional<Replica> replica;
 
@@ -38,7 +38,7 @@ public final class NodePolicy {
         this.node = node;
         this.memory = memory;
         this.rates = rates;
-        this.commands = new Commands(volume, placement);
+        this.commands = new ReplicaCommands(volume, placement);
         this.status = status;
         this.replica = node.replica();
     }
@@ -108,7 +108,7 @@ public final class NodePolicy {
 
     private Optional<NodeStep> release(String pv) {
         return volume.isFilesystem() && node.disk(pv) instanceof Disk.Image image
-                ? image.loop().map(loop -> Commands.detachLoop(image.path(), loop))
+                ? image.loop().map(loop -> ReplicaCommands.detachLoop(image.path(), loop))
                 : Optional.empty();
     }
 
@@ -123,7 +123,7 @@ public final class NodePolicy {
             case Disk.Absent _ when volume.leavesDataToVm() -> Optional.empty();
             case Disk.Absent _ -> Optional.of(notAttached(placement.backingClaim()));
             case Disk.NoImage(String path) when mayCreate ->
-                    Optional.of(Commands.createImage(path, volume.spec().sizeBytes()));
+                    Optional.of(ReplicaCommands.createImage(path, volume.spec().sizeBytes()));
             case Disk.NoImage _ -> Optional.of(noImage(placement.backingClaim()));
             case Disk.Device device -> checkSize(device.bytes());
             case Disk.Image image -> checkSize(image.bytes());
@@ -146,11 +146,11 @@ public final class NodePolicy {
             case Disk.NoImage _ when volume.wasPrepared() ->
                     Optional.of(noImage(volume.metadataClaim()));
             case Disk.NoImage(String path) ->
-                    Optional.of(Commands.createImage(path, volume.metadataBytes()));
+                    Optional.of(ReplicaCommands.createImage(path, volume.metadataBytes()));
             case Disk.Image image ->
                     image.loop().isPresent()
                             ? checkMetadata(image.loop().get())
-                            : Optional.of(Commands.attachLoop(image.path()));
+                            : Optional.of(ReplicaCommands.attachLoop(image.path()));
             case Disk.Device device -> checkMetadata(device.path());
         };
     }
@@ -187,7 +187,7 @@ public final class NodePolicy {
         }
         if (node.disk(placement.backingVolume()) instanceof Disk.Image image
                 && image.loop().isEmpty()) {
-            return Commands.attachLoop(image.path());
+            return ReplicaCommands.attachLoop(image.path());
         }
         if (replica.isEmpty()) {
             return commands.newResource();

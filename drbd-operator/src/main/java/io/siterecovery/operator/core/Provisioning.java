@@ -1,13 +1,13 @@
 package io.siterecovery.operator.core;
 
 import static io.siterecovery.operator.core.ClusterStep.failed;
-import static io.siterecovery.operator.core.Inspection.isBound;
-import static io.siterecovery.operator.core.Inspection.isOf;
-import static io.siterecovery.operator.core.Inspection.isRunning;
-import static io.siterecovery.operator.core.Inspection.isSpent;
-import static io.siterecovery.operator.core.Inspection.name;
-import static io.siterecovery.operator.core.Inspection.nameTaken;
-import static io.siterecovery.operator.core.Inspection.notRunning;
+import static io.siterecovery.operator.core.ObjectFields.isBound;
+import static io.siterecovery.operator.core.ObjectFields.isOf;
+import static io.siterecovery.operator.core.ObjectFields.isRunning;
+import static io.siterecovery.operator.core.ObjectFields.isSpent;
+import static io.siterecovery.operator.core.ObjectFields.name;
+import static io.siterecovery.operator.core.ObjectFields.nameTaken;
+import static io.siterecovery.operator.core.ObjectFields.notRunning;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -38,7 +38,7 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
         if (found.isEmpty()) {
             return volume.givenBackingClaim().isPresent() || volume.wasPrepared()
                     ? failed("PVC %s does not exist; restore it, or delete this DRBDVolume", name)
-                    : create(Manifests.backing(volume, name), Optional.empty());
+                    : create(ReplicaManifests.backing(volume, name), Optional.empty());
         }
         PersistentVolumeClaim backing = found.get();
         if ("Block".equals(backing.getSpec().getVolumeMode()) == volume.isFilesystem()) {
@@ -74,10 +74,10 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
             return failed("%s", nameTaken(foreign.get()));
         }
         if (metadata.isEmpty()) {
-            return create(Manifests.metadata(volume, backing, policy.metadata()), found);
+            return create(ReplicaManifests.metadata(volume, backing, policy.metadata()), found);
         }
         if (frontend.isEmpty()) {
-            return new Create(Manifests.frontend(volume));
+            return new Create(ReplicaManifests.frontend(volume));
         }
         if (holder.isEmpty()) {
             return createHolder(backing);
@@ -121,7 +121,7 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
                 backing.flatMap(this::fixedNode)
                         .or(
                                 () ->
-                                        Candidates.of(volume, backing.orElse(claim), cluster)
+                                        NodeCandidates.of(volume, backing.orElse(claim), cluster)
                                                 .stream()
                                                 .findFirst());
         if (node.isEmpty()) {
@@ -137,7 +137,7 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
         if (fixed.isPresent()) {
             return new Create(holder.on(fixed.get()));
         }
-        List<String> nodes = Candidates.of(volume, backing, cluster);
+        List<String> nodes = NodeCandidates.of(volume, backing, cluster);
         return nodes.isEmpty() ? noNode(backing) : new Create(holder.onOneOf(nodes));
     }
 
@@ -172,9 +172,10 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
             PersistentVolumeClaim backing, PersistentVolumeClaim metadata, Pod holder) {
         String node = holder.getSpec().getNodeName();
         Optional<String> hostname =
-                cluster.node(node).map(n -> n.getMetadata().getLabels().get(Manifests.HOSTNAME));
+                cluster.node(node)
+                        .map(n -> n.getMetadata().getLabels().get(ReplicaManifests.HOSTNAME));
         if (hostname.isEmpty()) {
-            return failed("node %s has no label %s; add it", node, Manifests.HOSTNAME);
+            return failed("node %s has no label %s; add it", node, ReplicaManifests.HOSTNAME);
         }
         if (!isBound(backing) || !isBound(metadata)) {
             return new Wait();
@@ -211,7 +212,7 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
                 && !waitsForNode(node).equals(volume.status().message())) {
             return new Report("Creating", waitsForNode(node));
         }
-        return new Create(Manifests.frontend(volume, placement, hostname.get()));
+        return new Create(ReplicaManifests.frontend(volume, placement, hostname.get()));
     }
 
     private static String waitsForNode(String node) {

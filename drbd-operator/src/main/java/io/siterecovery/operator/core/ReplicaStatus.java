@@ -19,7 +19,7 @@ public record ReplicaStatus(Volume volume, Placement placement, String endpoint)
     private static final int MAX_MESSAGE = 2048;
 
     /** Whether the node has confirmed that it no longer uses the disks of a deleted volume. */
-    static boolean saysRemoved(Volume volume) {
+    static boolean reportsRemoved(Volume volume) {
         return REMOVED.equals(volume.status().message())
                 && Objects.equals(volume.status().observedGeneration(), volume.generation());
     }
@@ -64,7 +64,7 @@ public record ReplicaStatus(Volume volume, Placement placement, String endpoint)
     DrbdVolumeStatus up(Replica replica, String remark) {
         return of(
                 isUsable(replica) ? "Ready" : "Syncing",
-                remark.isEmpty() ? trouble(replica) : remark,
+                remark.isEmpty() ? problem(replica) : remark,
                 Optional.of(replica),
                 true);
     }
@@ -78,7 +78,7 @@ public record ReplicaStatus(Volume volume, Placement placement, String endpoint)
         return replica.has(DiskState.UP_TO_DATE) || (replica.isAttached() && replica.isInUse());
     }
 
-    private String trouble(Replica replica) {
+    private String problem(Replica replica) {
         if (replica.peer().isEmpty() || volume.spec().peer() == null) {
             return "";
         }

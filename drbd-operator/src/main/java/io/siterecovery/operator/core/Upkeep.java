@@ -1,11 +1,11 @@
 package io.siterecovery.operator.core;
 
-import static io.siterecovery.operator.core.Inspection.isOf;
-import static io.siterecovery.operator.core.Inspection.isRunning;
-import static io.siterecovery.operator.core.Inspection.isSpent;
-import static io.siterecovery.operator.core.Inspection.name;
-import static io.siterecovery.operator.core.Inspection.nameTaken;
-import static io.siterecovery.operator.core.Inspection.notRunning;
+import static io.siterecovery.operator.core.ObjectFields.isOf;
+import static io.siterecovery.operator.core.ObjectFields.isRunning;
+import static io.siterecovery.operator.core.ObjectFields.isSpent;
+import static io.siterecovery.operator.core.ObjectFields.name;
+import static io.siterecovery.operator.core.ObjectFields.nameTaken;
+import static io.siterecovery.operator.core.ObjectFields.notRunning;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeStatus;
@@ -43,7 +43,7 @@ record Upkeep(HolderSettings settings, Volume volume, PersistentVolume pv, Clust
         if (withdrawal.isPresent()) {
             return withdrawal.get();
         }
-        boolean isCordoned = node.filter(Inspection::isCordoned).isPresent();
+        boolean isCordoned = node.filter(ObjectFields::isCordoned).isPresent();
         boolean mayDrain = isCordoned && cluster.nodeOfVm(volume.frontendClaim()).isEmpty();
         Optional<Pod> holder = cluster.pod(volume.holderPod());
         Optional<Pod> spent =
@@ -83,21 +83,21 @@ record Upkeep(HolderSettings settings, Volume volume, PersistentVolume pv, Clust
         if (boot.isEmpty() || boot.equals(known)) {
             return Optional.empty();
         }
-        PersistentVolume noted = annotated(Map.of(BOOT, boot));
+        PersistentVolume recorded = annotated(Map.of(BOOT, boot));
         if (boot.equals(UNREACHABLE)) {
             return Optional.of(
                     new ClusterStep.Withdraw(
                             "node %s is unreachable, so the replica's state is unknown; check the node"
                                     .formatted(name(node)),
-                            noted));
+                            recorded));
         }
         return Optional.of(
                 known.isEmpty()
-                        ? new Update(noted)
+                        ? new Update(recorded)
                         : new ClusterStep.Withdraw(
                                 "node %s has restarted or reconnected since the last report; waiting for its drbd-operator-node pod"
                                         .formatted(name(node)),
-                                noted));
+                                recorded));
     }
 
     private static String bootOf(Node node) {
@@ -114,13 +114,13 @@ record Upkeep(HolderSettings settings, Volume volume, PersistentVolume pv, Clust
 
     /** Everything about a Node that {@link #next} depends on. */
     static String relevant(Node node) {
-        return bootOf(node) + " " + Inspection.isCordoned(node);
+        return bootOf(node) + " " + ObjectFields.isCordoned(node);
     }
 
     private Optional<ClusterStep> keepFrontend() {
         Optional<PersistentVolumeClaim> frontend = cluster.claim(volume.frontendClaim());
         if (frontend.isEmpty()) {
-            return Optional.of(new Create(Manifests.frontend(volume)));
+            return Optional.of(new Create(ReplicaManifests.frontend(volume)));
         }
         String boundTo = pv.getSpec().getClaimRef().getUid();
         if (boundTo != null

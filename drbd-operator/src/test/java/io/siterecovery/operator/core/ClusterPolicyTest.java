@@ -261,7 +261,7 @@ class ClusterPolicyTest {
     }
 
     @Test
-    void a_class_that_binds_at_once_is_told_the_node_of_the_vm() {
+    void a_class_that_binds_immediately_gets_the_node_of_the_vm() {
         in.volume = TestVolumes.of(source("Block", false));
         in.addClaim("db");
         in.claim("db").getSpec().setStorageClassName("zonal");

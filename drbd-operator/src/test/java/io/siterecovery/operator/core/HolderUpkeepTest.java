@@ -46,7 +46,7 @@ class HolderUpkeepTest {
         fileSystemSource();
         in.runVm("db", "node-7");
         assertThat(in.settle()).isInstanceOf(ClusterStep.Done.class);
-        assertThat(Inspection.uses(in.holder(), "db")).isFalse();
+        assertThat(ObjectFields.uses(in.holder(), "db")).isFalse();
         String before = in.placement().holderUid();
 
         in.vms.clear();
@@ -54,7 +54,7 @@ class HolderUpkeepTest {
         in.perform(in.next());
         assertThat(in.placement().obstacle()).as("the node lets go of the metadata").isNotEmpty();
         in.settle();
-        assertThat(Inspection.uses(in.holder(), "db")).isTrue();
+        assertThat(ObjectFields.uses(in.holder(), "db")).isTrue();
         assertThat(in.placement().holderUid()).isNotEqualTo(before);
         assertThat(in.placement().node()).isEqualTo("node-7");
         assertThat(in.placement().obstacle()).isEmpty();
@@ -67,10 +67,10 @@ class HolderUpkeepTest {
         in.starts = false;
         in.volume = TestVolumes.with(in.volume, source("Filesystem", true));
         in.settle();
-        assertThat(Inspection.uses(in.holder(), "db")).isTrue();
+        assertThat(ObjectFields.uses(in.holder(), "db")).isTrue();
         in.volume = TestVolumes.with(in.volume, source("Filesystem", false));
         in.settle();
-        assertThat(Inspection.uses(in.holder(), "db")).isFalse();
+        assertThat(ObjectFields.uses(in.holder(), "db")).isFalse();
     }
 
     @Test

@@ -91,7 +91,7 @@ class NodePolicyTest {
 
     @ParameterizedTest
     @CsvSource({"Block,false", "Block,true", "Filesystem,false", "Filesystem,true"})
-    void a_disk_is_protected_and_given_back_despite_an_interruption_after_any_command(
+    void a_disk_is_protected_and_unprotected_despite_an_interruption_after_any_command(
             String mode, boolean reboots) {
         int commands = protectAndGiveBack(new Run(mode, true), mode);
         assertThat(commands).isGreaterThan(10);
@@ -126,7 +126,7 @@ class NodePolicyTest {
         assertThat(run.apply(adopted(mode, true, PEER)).diskState()).isEqualTo("UpToDate");
 
         run.delete();
-        assertThat(ReplicaStatus.saysRemoved(run.volume)).isTrue();
+        assertThat(ReplicaStatus.reportsRemoved(run.volume)).isTrue();
         assertThat(node.exists).isFalse();
         assertThat(node.loops).isEmpty();
         assertThat(node.log.subList(before, node.log.size()))
@@ -209,12 +209,12 @@ class NodePolicyTest {
         run.placement = run.placement.with("holder-1", "the holder pod is gone");
         assertThat(run.settle().phase()).isEqualTo("Ready");
         assertThat(run.delete().message()).contains("in use");
-        assertThat(ReplicaStatus.saysRemoved(run.volume)).isFalse();
+        assertThat(ReplicaStatus.reportsRemoved(run.volume)).isFalse();
         assertThat(run.node.log).isEmpty();
     }
 
     @Test
-    void a_disk_is_given_back_only_with_all_its_data() {
+    void a_disk_is_unprotected_only_with_all_its_data() {
         Run run = replicating();
         run.node.disk = "Inconsistent";
         assertThat(run.apply(adopted(BLOCK, false, PEER)).message()).contains("lacks data");

@@ -145,7 +145,7 @@ final class PaperCluster {
                 name,
                 read(
                         "metadata: {name: %s, labels: {%s: %1$s}}"
-                                .formatted(name, Manifests.HOSTNAME),
+                                .formatted(name, ReplicaManifests.HOSTNAME),
                         Node.class));
         boot(name, "boot-1", "True");
     }
@@ -171,7 +171,7 @@ final class PaperCluster {
             added.addToAllowedTopologies(
                     read(
                             "matchLabelExpressions: [{key: %s, values: [%s]}]"
-                                    .formatted(Manifests.HOSTNAME, node),
+                                    .formatted(ReplicaManifests.HOSTNAME, node),
                             TopologySelectorTerm.class));
         }
         classes.put(name, added.build());

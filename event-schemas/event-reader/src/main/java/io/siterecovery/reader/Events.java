@@ -106,9 +106,9 @@ public final class Events implements Callable<Integer> {
     @ArgGroup(
             exclusive = false,
             heading = "%nKafka credentials, as an alternative to the Secret:%n")
-    private Access.@Nullable Given given;
+    private ReaderCredential.@Nullable Given given;
 
-    @Mixin private final Access.Cluster cluster = new Access.Cluster();
+    @Mixin private final ReaderCredential.Cluster cluster = new ReaderCredential.Cluster();
     @Spec private @Nullable CommandSpec spec;
 
     private final PrintStream out;

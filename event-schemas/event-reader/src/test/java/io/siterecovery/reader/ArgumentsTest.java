@@ -38,9 +38,9 @@ class ArgumentsTest {
                 "prod --bootstrap b:1 --user u --password p | Unknown option",
                 "prod --kubeconfig k --bootstrap b:1 --user u --password-file f | mutually exclusive",
             })
-    void wrong_use_is_2(String arguments, String said) {
+    void wrong_use_is_2(String arguments, String message) {
         Ended ended = run(arguments.isEmpty() ? new String[0] : arguments.split(" ", -1));
-        assertThat(ended.error()).contains(said);
+        assertThat(ended.error()).contains(message);
         assertThat(ended.code()).isEqualTo(CommandLine.ExitCode.USAGE);
     }
 

@@ -56,8 +56,9 @@ class EventTest {
     @EnumSource(TenantTopic.class)
     void every_tenant_event_type_has_a_summary(TenantTopic topic) throws IOException {
         for (TenantTopic.Carried event : topic.carries()) {
-            String told = EventSummary.of(event.type().type(), JSON.readTree(golden(event.type())));
-            assertThat(told).as(event.type().type()).isNotBlank().doesNotStartWith("{");
+            String reported =
+                    EventSummary.of(event.type().type(), JSON.readTree(golden(event.type())));
+            assertThat(reported).as(event.type().type()).isNotBlank().doesNotStartWith("{");
         }
     }
 

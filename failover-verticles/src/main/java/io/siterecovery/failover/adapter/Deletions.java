@@ -14,11 +14,11 @@ import io.vertx.core.Future;
 public final class Deletions {
 
     private final Ports ports;
-    private final Events events;
+    private final KubernetesEvents events;
 
     public Deletions(Ports ports) {
         this.ports = ports;
-        this.events = new Events(ports);
+        this.events = new KubernetesEvents(ports);
     }
 
     /** Deletes the object with this UID. A newer object with the same name is not affected. */
@@ -34,14 +34,15 @@ public final class Deletions {
                         _ ->
                                 report(
                                         cluster,
-                                        new Events.InvolvedObject(kind, namespace, name, uid),
+                                        new KubernetesEvents.InvolvedObject(
+                                                kind, namespace, name, uid),
                                         reason));
     }
 
     /** Deletes an object only if it still has the version that was observed. */
     public Future<Void> deleteUnchanged(
             KubernetesApi cluster,
-            Events.InvolvedObject object,
+            KubernetesEvents.InvolvedObject object,
             String resourceVersion,
             DeletionReason reason) {
         return cluster.deleteUnchanged(
@@ -51,8 +52,8 @@ public final class Deletions {
 
     /** Deletes the pod with this UID, without a grace period. */
     public Future<Void> endPod(KubernetesApi cluster, String namespace, String name, String uid) {
-        Events.InvolvedObject pod =
-                new Events.InvolvedObject(ResourceKind.POD, namespace, name, uid);
+        KubernetesEvents.InvolvedObject pod =
+                new KubernetesEvents.InvolvedObject(ResourceKind.POD, namespace, name, uid);
         return cluster.endPod(namespace, name, uid)
                 .onSuccess(_ -> report(cluster, pod, DeletionReason.GUEST_FROZEN));
     }
@@ -66,7 +67,7 @@ public final class Deletions {
     public void reportLinstor(String test, String uid, String what) {
         write(
                 ports.quorum(),
-                new Events.InvolvedObject(
+                new KubernetesEvents.InvolvedObject(
                         ResourceKind.TEST_FAILOVER, ports.tenant().namespace(), test, uid),
                 "LINSTOR " + what,
                 DeletionReason.TEST_ENDED);
@@ -77,13 +78,13 @@ public final class Deletions {
      * cluster-scoped or in a test namespace, which is deleted together with its Events.
      */
     private void report(
-            KubernetesApi cluster, Events.InvolvedObject object, DeletionReason reason) {
+            KubernetesApi cluster, KubernetesEvents.InvolvedObject object, DeletionReason reason) {
         String namespace = object.namespace();
         boolean beside = !namespace.isEmpty() && reason != DeletionReason.TEST_ENDED;
         String path = namespace.isEmpty() ? object.name() : namespace + "/" + object.name();
         write(
                 beside ? cluster : ports.quorum(),
-                new Events.InvolvedObject(
+                new KubernetesEvents.InvolvedObject(
                         object.kind(),
                         beside ? namespace : ports.tenant().namespace(),
                         object.name(),
@@ -93,7 +94,10 @@ public final class Deletions {
     }
 
     private void write(
-            KubernetesApi to, Events.InvolvedObject about, String what, DeletionReason reason) {
+            KubernetesApi to,
+            KubernetesEvents.InvolvedObject about,
+            String what,
+            DeletionReason reason) {
         String message = "Deleted " + what + ": " + reason.explanation();
         events.write(to, about, KubernetesEvent.DELETED, message, false, ports.clock().instant());
     }

@@ -4,7 +4,7 @@ import io.siterecovery.events.drbd.ActionOutcome;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdActionResult;
 import io.siterecovery.events.operation.OperationStep;
-import io.siterecovery.failover.adapter.Events.InvolvedObject;
+import io.siterecovery.failover.adapter.KubernetesEvents.InvolvedObject;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.runtime.DeferredWork;
@@ -26,13 +26,13 @@ public final class DrbdActionLog {
     private final Ports ports;
     private final DeferredWork deferred;
     private final OperationLog operations;
-    private final Events events;
+    private final KubernetesEvents events;
 
     public DrbdActionLog(Ports ports, DeferredWork deferred) {
         this.ports = ports;
         this.deferred = deferred;
         this.operations = new OperationLog(ports, deferred);
-        this.events = new Events(ports);
+        this.events = new KubernetesEvents(ports);
     }
 
     void requested(GroupObservation observed, ActionOrigin origin, DrbdActionRequest request) {

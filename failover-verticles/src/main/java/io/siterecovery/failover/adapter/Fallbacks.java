@@ -38,12 +38,12 @@ public final class Fallbacks {
     private record Report(Subject vm, Fallback.Kind kind) {}
 
     private final Ports ports;
-    private final Events events;
+    private final KubernetesEvents events;
     private final SequencedMap<Report, Instant> reported = new LinkedHashMap<>();
 
     public Fallbacks(Ports ports) {
         this.ports = ports;
-        this.events = Events.secondary(ports);
+        this.events = KubernetesEvents.secondary(ports);
     }
 
     /**
@@ -86,7 +86,7 @@ public final class Fallbacks {
         ports.counters().count(Metric.FALLBACKS, Map.of(Label.FALLBACK, reason));
         events.write(
                 ports.cluster(vm.cluster()),
-                new Events.InvolvedObject(
+                new KubernetesEvents.InvolvedObject(
                         ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name(), vm.uid()),
                 reason,
                 fallback.message(),

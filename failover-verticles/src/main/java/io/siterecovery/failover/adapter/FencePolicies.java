@@ -60,17 +60,17 @@ public final class FencePolicies {
      * @param namespaces of the deployment on this cluster; null: all
      */
     public Future<Void> install(KubernetesApi cluster, @Nullable List<String> namespaces) {
-        List<String> places = Objects.requireNonNullElse(namespaces, List.of());
+        List<String> locations = Objects.requireNonNullElse(namespaces, List.of());
         // Without our username, the guard policy would deny our own writes.
         return cluster.identify()
                 .compose(
                         identity ->
                                 identity.user()
-                                        .map(user -> install(cluster, user, places))
+                                        .map(user -> install(cluster, user, locations))
                                         .orElseGet(() -> Future.failedFuture(unknownUser())))
                 .onSuccess(_ -> isEnforced.put(new ClusterId(cluster.name()), true))
                 .recover(e -> withoutPolicy(cluster, e))
-                .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), places));
+                .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), locations));
     }
 
     /**
@@ -84,7 +84,7 @@ public final class FencePolicies {
     /** Restores any policy or binding that was deleted or modified since it was installed. */
     public Future<Void> repair(KubernetesApi cluster) {
         return installedFor(new ClusterId(cluster.name()))
-                .map(places -> install(cluster, places))
+                .map(locations -> install(cluster, locations))
                 .orElseGet(Future::succeededFuture);
     }
 

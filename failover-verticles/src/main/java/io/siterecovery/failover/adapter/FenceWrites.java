@@ -83,24 +83,24 @@ public final class FenceWrites {
                 new PendingChange(vms, observed.claims(), Map.of(), Promise.promise()));
     }
 
-    private Future<?> write(FenceRef place, PendingChange change) {
-        List<PendingChange> others = waiting.get(place);
+    private Future<?> write(FenceRef ref, PendingChange change) {
+        List<PendingChange> others = waiting.get(ref);
         if (others != null) {
             others.add(change);
         } else {
-            waiting.put(place, new ArrayList<>());
-            write(place, List.of(change));
+            waiting.put(ref, new ArrayList<>());
+            write(ref, List.of(change));
         }
         return change.done().future();
     }
 
-    private void write(FenceRef place, List<PendingChange> changes) {
+    private void write(FenceRef ref, List<PendingChange> changes) {
         Optional<FenceFact> fence =
                 view.get(
                         FenceFact.class,
-                        place.cluster().name(),
+                        ref.cluster().name(),
                         ResourceKind.CONFIG_MAP,
-                        place.namespace(),
+                        ref.namespace(),
                         ApiGroups.FENCE);
         Map<String, String> claims = fence.map(FenceFact::claims).orElse(Map.of());
         Set<String> taken = new HashSet<>();
@@ -116,7 +116,7 @@ public final class FenceWrites {
         Future<?> written =
                 now.isEmpty()
                         ? Future.succeededFuture()
-                        : fence.isPresent() ? patch(place, fence.get(), now) : create(place, now);
+                        : fence.isPresent() ? patch(ref, fence.get(), now) : create(ref, now);
         written.onComplete(
                 result -> {
                     for (PendingChange change : now) {
@@ -126,37 +126,37 @@ public final class FenceWrites {
                             change.done().fail(result.cause());
                         }
                     }
-                    next(place);
+                    next(ref);
                 });
     }
 
-    private void next(FenceRef place) {
-        List<PendingChange> changes = Objects.requireNonNull(waiting.remove(place));
+    private void next(FenceRef ref) {
+        List<PendingChange> changes = Objects.requireNonNull(waiting.remove(ref));
         if (!changes.isEmpty()) {
-            waiting.put(place, new ArrayList<>());
-            write(place, changes);
+            waiting.put(ref, new ArrayList<>());
+            write(ref, changes);
         }
     }
 
-    private Future<?> create(FenceRef place, List<PendingChange> changes) {
+    private Future<?> create(FenceRef ref, List<PendingChange> changes) {
         Map<String, String> claims = new TreeMap<>();
         changes.forEach(change -> claims.putAll(change.desired()));
-        return ports.cluster(place.cluster().name())
+        return ports.cluster(ref.cluster().name())
                 .create(
                         ResourceKind.CONFIG_MAP,
                         ResponseFacts.object(
                                 ResourceKind.CONFIG_MAP,
-                                place.namespace(),
+                                ref.namespace(),
                                 ApiGroups.FENCE,
                                 Map.of(),
                                 Map.of("data", claims)))
-                .onSuccess(response -> updateView(place, response));
+                .onSuccess(response -> updateView(ref, response));
     }
 
     /**
      * Writes the batched changes. A key is removed only if it still has the observed fencing token.
      */
-    private Future<?> patch(FenceRef place, FenceFact fence, List<PendingChange> changes) {
+    private Future<?> patch(FenceRef ref, FenceFact fence, List<PendingChange> changes) {
         JsonPatch patch = JsonPatch.create().testVersion(fence.meta().resourceVersion());
         Map<String, String> added = new TreeMap<>();
         for (PendingChange change : changes) {
@@ -176,25 +176,25 @@ public final class FenceWrites {
         }
         return ResponseFacts.evictIfNotFound(
                         view,
-                        key(place),
-                        ports.cluster(place.cluster().name())
+                        key(ref),
+                        ports.cluster(ref.cluster().name())
                                 .patch(
                                         ResourceKind.CONFIG_MAP,
-                                        place.namespace(),
+                                        ref.namespace(),
                                         ApiGroups.FENCE,
                                         patch))
-                .onSuccess(response -> updateView(place, response));
+                .onSuccess(response -> updateView(ref, response));
     }
 
-    private void updateView(FenceRef place, GenericKubernetesResource response) {
-        view.applyResponse(key(place), ResponseFacts.fence(response));
+    private void updateView(FenceRef ref, GenericKubernetesResource response) {
+        view.applyResponse(key(ref), ResponseFacts.fence(response));
     }
 
-    private static FactKey key(FenceRef place) {
+    private static FactKey key(FenceRef ref) {
         return new FactKey(
-                place.cluster().name(),
+                ref.cluster().name(),
                 ResourceKind.CONFIG_MAP.qualified(),
-                place.namespace(),
+                ref.namespace(),
                 ApiGroups.FENCE);
     }
 }

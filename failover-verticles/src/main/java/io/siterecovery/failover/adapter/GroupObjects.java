@@ -58,7 +58,7 @@ public final class GroupObjects {
                                         ApiGroups.COPIED_FROM,
                                         e.origin(),
                                         ApiGroups.COPIED_SPEC,
-                                        SpecReconciliation.note(e.spec())),
+                                        SpecReconciliation.digest(e.spec())),
                                 Map.of("spec", ResourceJson.write(e.spec()))));
     }
 
@@ -97,7 +97,7 @@ public final class GroupObjects {
         patch.putObject("metadata")
                 .put("resourceVersion", e.resourceVersion())
                 .putObject("annotations")
-                .put(ApiGroups.COPIED_LABELS, e.note().isEmpty() ? null : e.note());
+                .put(ApiGroups.COPIED_LABELS, e.annotation().isEmpty() ? null : e.annotation());
         return at(e.cluster(), group).mergePatch(patch);
     }
 
@@ -125,7 +125,7 @@ public final class GroupObjects {
         Map<String, String> annotations =
                 before.map(copy -> copy.meta().annotations()).orElse(Map.of());
         if (annotations.containsKey(ApiGroups.COPY_OF)) {
-            patch.add(annotationPath(ApiGroups.COPIED_SPEC), SpecReconciliation.note(e.spec()));
+            patch.add(annotationPath(ApiGroups.COPIED_SPEC), SpecReconciliation.digest(e.spec()));
             if (annotations.containsKey(ApiGroups.ADOPT)) {
                 patch.remove(annotationPath(ApiGroups.ADOPT));
             }
@@ -166,11 +166,11 @@ public final class GroupObjects {
         patch.set(
                 "spec",
                 Difference.patch(
-                        ResourceJson.write(e.spec()), ResourceJson.write(e.seen().spec())));
+                        ResourceJson.write(e.spec()), ResourceJson.write(e.observed().spec())));
         ObjectNode metadata = patch.putObject("metadata");
-        metadata.put("resourceVersion", e.seen().meta().resourceVersion());
+        metadata.put("resourceVersion", e.observed().meta().resourceVersion());
         ObjectNode annotations = metadata.putObject("annotations").putNull(ApiGroups.ADOPT);
-        e.notes().forEach(annotations::put);
+        e.annotations().forEach(annotations::put);
         return at(e.cluster(), group).mergePatch(patch);
     }
 

@@ -31,18 +31,18 @@ public record NamespaceQuotas(Ports ports) {
     }
 
     /** Never fails: the site may be unreachable, or have older RBAC roles. */
-    private Future<RemainingQuota> remaining(SiteNamespace place) {
-        var quotas = read(place, ResourceKind.RESOURCE_QUOTA);
-        var ranges = read(place, ResourceKind.LIMIT_RANGE);
+    private Future<RemainingQuota> remaining(SiteNamespace namespace) {
+        var quotas = read(namespace, ResourceKind.RESOURCE_QUOTA);
+        var ranges = read(namespace, ResourceKind.LIMIT_RANGE);
         return Future.join(quotas, ranges)
                 .transform(
                         both -> {
                             List<Bound> bounds = new ArrayList<>();
                             if (quotas.succeeded()) {
-                                quotas.result().forEach(quota -> quota(place, quota, bounds));
+                                quotas.result().forEach(quota -> quota(namespace, quota, bounds));
                             }
                             if (ranges.succeeded()) {
-                                ranges.result().forEach(range -> range(place, range, bounds));
+                                ranges.result().forEach(range -> range(namespace, range, bounds));
                             }
                             Optional<String> unknown =
                                     Optional.ofNullable(both.cause())
@@ -50,19 +50,20 @@ public record NamespaceQuotas(Ports ports) {
                                                     failure ->
                                                             "the limits of namespace %s cannot be read: %s"
                                                                     .formatted(
-                                                                            place.namespace(),
+                                                                            namespace.namespace(),
                                                                             SiteUsage.why(
                                                                                     failure)));
                             return Future.succeededFuture(new RemainingQuota(bounds, unknown));
                         });
     }
 
-    private Future<List<GenericKubernetesResource>> read(SiteNamespace place, ResourceKind kind) {
-        return ports.cluster(place.site().name()).list(kind, place.namespace(), null);
+    private Future<List<GenericKubernetesResource>> read(
+            SiteNamespace namespace, ResourceKind kind) {
+        return ports.cluster(namespace.site().name()).list(kind, namespace.namespace(), null);
     }
 
     private static void quota(
-            SiteNamespace place, GenericKubernetesResource object, List<Bound> bounds) {
+            SiteNamespace namespace, GenericKubernetesResource object, List<Bound> bounds) {
         JsonNode quota = KubernetesJson.tree(object);
         boolean forAll =
                 quota.at("/spec/scopes")
@@ -84,7 +85,7 @@ public record NamespaceQuotas(Ports ports) {
                                             : name.replaceFirst("^requests\\.", "");
                             bounds.add(
                                     new Bound(
-                                            from("ResourceQuota", object, place),
+                                            from("ResourceQuota", object, namespace),
                                             resource,
                                             amount(name, hard.getValue()) - used,
                                             false));
@@ -92,7 +93,7 @@ public record NamespaceQuotas(Ports ports) {
     }
 
     private static void range(
-            SiteNamespace place, GenericKubernetesResource object, List<Bound> bounds) {
+            SiteNamespace namespace, GenericKubernetesResource object, List<Bound> bounds) {
         for (JsonNode limit : KubernetesJson.tree(object).at("/spec/limits")) {
             if (Set.of("Pod", "Container").contains(limit.path("type").asText())) {
                 limit.path("max")
@@ -101,7 +102,7 @@ public record NamespaceQuotas(Ports ports) {
                                 max ->
                                         bounds.add(
                                                 new Bound(
-                                                        from("LimitRange", object, place),
+                                                        from("LimitRange", object, namespace),
                                                         max.getKey(),
                                                         amount(max.getKey(), max.getValue()),
                                                         true)));
@@ -109,9 +110,10 @@ public record NamespaceQuotas(Ports ports) {
         }
     }
 
-    private static String from(String kind, GenericKubernetesResource object, SiteNamespace place) {
+    private static String from(
+            String kind, GenericKubernetesResource object, SiteNamespace namespace) {
         return "%s %s in namespace %s"
-                .formatted(kind, object.getMetadata().getName(), place.namespace());
+                .formatted(kind, object.getMetadata().getName(), namespace.namespace());
     }
 
     private static long amount(String resource, JsonNode quantity) {

@@ -68,8 +68,8 @@ public record ObjectUsers(KubernetesApi cluster, String namespace, Set<String> i
                                 : Workloads.ofPod(pod);
         return Future.all(
                         cluster.find(
-                                ResourceKind.VIRTUAL_MACHINE, in, null, note(ofVm, objects, used)),
-                        cluster.find(ResourceKind.POD, in, null, note(ofPod, objects, used)))
+                                ResourceKind.VIRTUAL_MACHINE, in, null, track(ofVm, objects, used)),
+                        cluster.find(ResourceKind.POD, in, null, track(ofPod, objects, used)))
                 .<Void>mapEmpty()
                 .recover(
                         failure -> {
@@ -83,7 +83,7 @@ public record ObjectUsers(KubernetesApi cluster, String namespace, Set<String> i
     }
 
     /** Matches nothing, so that listed objects are not retained in memory. */
-    private static Predicate<JsonNode> note(
+    private static Predicate<JsonNode> track(
             Function<JsonNode, Set<Used>> uses, Set<Used> objects, Set<Used> used) {
         return workload -> {
             uses.apply(workload).stream().filter(objects::contains).forEach(used::add);

@@ -5,7 +5,7 @@ import io.siterecovery.events.EventType;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.operation.OperationStep;
-import io.siterecovery.failover.adapter.Events.InvolvedObject;
+import io.siterecovery.failover.adapter.KubernetesEvents.InvolvedObject;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.DeferredWork;
@@ -27,13 +27,13 @@ public final class OperationLog {
     private static final Logger LOG = LoggerFactory.getLogger(OperationLog.class);
 
     private final Ports ports;
-    private final Events events;
+    private final KubernetesEvents events;
     private final DeferredWork deferred;
 
     public OperationLog(Ports ports, DeferredWork deferred) {
         this.ports = ports;
         this.deferred = deferred;
-        this.events = new Events(ports);
+        this.events = new KubernetesEvents(ports);
     }
 
     /**

@@ -78,7 +78,7 @@ public final class OwnershipStore {
                 key(group.ownershipName()),
                 deletions.deleteUnchanged(
                         quorum,
-                        new Events.InvolvedObject(
+                        new KubernetesEvents.InvolvedObject(
                                 KIND, namespace, group.ownershipName(), observed.uid()),
                         observed.resourceVersion(),
                         DeletionReason.GROUP_RELEASED));

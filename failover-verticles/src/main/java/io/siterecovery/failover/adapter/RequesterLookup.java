@@ -48,29 +48,29 @@ public final class RequesterLookup {
     }
 
     /** Starts the lookup on the API servers that can verify the name in this request. */
-    public void lookUp(ObjectRef place, CustomResourceFact order) {
-        clusters(place, order).forEach(this::lookUp);
+    public void lookUp(ObjectRef ref, CustomResourceFact request) {
+        clusters(ref, request).forEach(this::lookUp);
     }
 
     /** The requester; empty if no API server verifies the name, or the lookup is still pending. */
-    public Optional<String> of(ObjectRef place, CustomResourceFact order) {
-        return isOfRun(place, order)
-                ? new RunAttribution(object -> runOf(place, object)).of(order)
-                : creator(place, order);
+    public Optional<String> of(ObjectRef ref, CustomResourceFact request) {
+        return isOfRun(ref, request)
+                ? new RunAttribution(object -> runOf(ref, object)).of(request)
+                : creator(ref, request);
     }
 
-    private boolean isOfRun(ObjectRef place, CustomResourceFact object) {
-        Optional<String> creator = creator(place, object);
+    private boolean isOfRun(ObjectRef ref, CustomResourceFact object) {
+        Optional<String> creator = creator(ref, object);
         return object.meta().annotations().containsKey(ApiGroups.RUN_UID)
-                && place.cluster().equals(FactKey.QUORUM)
+                && ref.cluster().equals(FactKey.QUORUM)
                 && creator.isPresent()
                 && creator.equals(verification(FactKey.QUORUM).map(Trust::account));
     }
 
-    private Optional<CustomResourceFact> runOf(ObjectRef place, CustomResourceFact object) {
+    private Optional<CustomResourceFact> runOf(ObjectRef ref, CustomResourceFact object) {
         String uid = object.meta().annotations().get(ApiGroups.RUN_UID);
         return view
-                .list(FactKey.QUORUM, ResourceKind.RECOVERY_RUN, place.namespace())
+                .list(FactKey.QUORUM, ResourceKind.RECOVERY_RUN, ref.namespace())
                 .values()
                 .stream()
                 .flatMap(
@@ -80,13 +80,13 @@ public final class RequesterLookup {
                                         ? Stream.of(run)
                                         : Stream.empty())
                 .findFirst()
-                .filter(_ -> isOfRun(place, object));
+                .filter(_ -> isOfRun(ref, object));
     }
 
-    private Optional<String> creator(ObjectRef place, CustomResourceFact order) {
+    private Optional<String> creator(ObjectRef ref, CustomResourceFact request) {
         return Requester.of(
-                place,
-                order,
+                ref,
+                request,
                 this::verification,
                 at ->
                         view.get(
@@ -101,15 +101,15 @@ public final class RequesterLookup {
      * Like {@link #of}, but waits for the lookup, for a status that cannot be completed later.
      * Unreachable sites are skipped so that they do not delay the result.
      */
-    public Optional<String> awaitOf(ObjectRef place, CustomResourceFact order) {
+    public Optional<String> awaitOf(ObjectRef ref, CustomResourceFact request) {
         await(
                 Future.join(
-                        clusters(place, order)
+                        clusters(ref, request)
                                 .filter(cluster -> !isUnreachable(cluster))
                                 .map(this::lookUp)
-                                .map(answer -> answer.otherwise(Optional.empty()))
+                                .map(result -> result.otherwise(Optional.empty()))
                                 .toList()));
-        return of(place, order);
+        return of(ref, request);
     }
 
     /** The request is on the quorum cluster, which a new instance first reports as unreachable. */
@@ -118,14 +118,14 @@ public final class RequesterLookup {
                 && view.reachability(cluster).filter(site -> !site.reachable()).isPresent();
     }
 
-    private Stream<String> clusters(ObjectRef place, CustomResourceFact order) {
-        Map<String, String> marks = order.meta().annotations();
+    private Stream<String> clusters(ObjectRef ref, CustomResourceFact request) {
+        Map<String, String> marks = request.meta().annotations();
         if (!marks.containsKey(ApiGroups.ORDERED_BY)) {
             return Stream.empty();
         }
         String origin = marks.getOrDefault(ApiGroups.ORIGIN, "").split("/", 2)[0];
         return Stream.of(FactKey.QUORUM, ports.tenant().primary(), ports.tenant().dr())
-                .filter(name -> name.equals(place.cluster()) || name.equals(origin));
+                .filter(name -> name.equals(ref.cluster()) || name.equals(origin));
     }
 
     private Optional<Trust> verification(String cluster) {
@@ -145,10 +145,10 @@ public final class RequesterLookup {
                 cluster.equals(FactKey.QUORUM)
                         ? OrdererPolicy.CENTRAL
                         : OrdererPolicy.name(ports.tenant().name());
-        Future<Optional<Trust>> answer =
+        Future<Optional<Trust>> result =
                 Urgency.TELLS.during(
                         () -> RequesterPolicyCheck.read(ports.cluster(cluster), policy, kind));
-        lookups.put(cluster, new Lookup(now, answer));
-        return answer;
+        lookups.put(cluster, new Lookup(now, result));
+        return result;
     }
 }

@@ -174,7 +174,7 @@ public final class ResourceHandle {
     /** Records an Event about the object. */
     public void recordEvent(
             String uid, String reason, String message, boolean warning, Instant now) {
-        new Events(ports).write(api, involved(uid), reason, message, warning, now);
+        new KubernetesEvents(ports).write(api, involved(uid), reason, message, warning, now);
     }
 
     private Future<CustomResourceFact> patchStatus(JsonPatch patch) {
@@ -185,7 +185,7 @@ public final class ResourceHandle {
         return ResponseFacts.evictIfNotFound(view, key, call).map(this::updateView);
     }
 
-    private Events.InvolvedObject involved(String uid) {
-        return new Events.InvolvedObject(ref.kind(), ref.namespace(), ref.name(), uid);
+    private KubernetesEvents.InvolvedObject involved(String uid) {
+        return new KubernetesEvents.InvolvedObject(ref.kind(), ref.namespace(), ref.name(), uid);
     }
 }

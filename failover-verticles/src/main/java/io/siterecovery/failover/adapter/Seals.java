@@ -13,7 +13,7 @@ public final class Seals {
      * Tests the UID, not the resourceVersion, because controllers update new objects immediately.
      */
     public static Future<GenericKubernetesResource> write(
-            KubernetesApi cluster, Events.InvolvedObject object, String seal) {
+            KubernetesApi cluster, KubernetesEvents.InvolvedObject object, String seal) {
         return cluster.patch(
                 object.kind(),
                 object.namespace(),

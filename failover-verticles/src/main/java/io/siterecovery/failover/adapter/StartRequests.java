@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 public final class StartRequests {
 
     /** KubeVirt rejects a duplicate request with status 500, so only the message identifies it. */
-    private static final String UNDER_WAY = "stop/start already underway";
+    private static final String IN_PROGRESS = "stop/start already underway";
 
     /**
      * Starts a VM with the run strategy {@code Manual}, as virtctl does.
@@ -36,7 +36,7 @@ public final class StartRequests {
         return cluster.put(path, JsonNodeFactory.instance.objectNode())
                 .recover(
                         failure -> {
-                            if (isUnderWay(failure)) {
+                            if (isInProgress(failure)) {
                                 return Future.succeededFuture();
                             }
                             Fallback bySpec =
@@ -80,9 +80,9 @@ public final class StartRequests {
                         });
     }
 
-    private static boolean isUnderWay(Throwable failure) {
+    private static boolean isInProgress(Throwable failure) {
         return failure instanceof KubernetesFailure f
-                && (f.reason() == Reason.CONFLICT || f.message().contains(UNDER_WAY));
+                && (f.reason() == Reason.CONFLICT || f.message().contains(IN_PROGRESS));
     }
 
     private StartRequests() {}

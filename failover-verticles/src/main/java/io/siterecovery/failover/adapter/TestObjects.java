@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestVmBuilder;
 import io.siterecovery.model.ApiGroups;
@@ -48,16 +48,16 @@ public final class TestObjects {
     private final String namespace;
     private final String test;
 
-    private final CopyNames names;
+    private final CloneNames names;
 
     /**
      * @param test the label value of its objects
      */
     public TestObjects(KubernetesApi cluster, String namespace, String test) {
-        this(cluster, namespace, test, CopyNames.UNCHANGED);
+        this(cluster, namespace, test, CloneNames.UNCHANGED);
     }
 
-    public TestObjects(KubernetesApi cluster, String namespace, String test, CopyNames names) {
+    public TestObjects(KubernetesApi cluster, String namespace, String test, CloneNames names) {
         this.names = names;
         this.cluster = cluster;
         this.namespace = namespace;

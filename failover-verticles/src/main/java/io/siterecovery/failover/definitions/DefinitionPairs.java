@@ -63,16 +63,22 @@ public final class DefinitionPairs {
 
     /** The pairs in phases. Pairs of one phase may be compared at the same time. */
     public static List<List<DefinitionPair>> of(
-            TenantView view, GroupObservation observed, Direction way, List<ObjectRef> included) {
+            TenantView view,
+            GroupObservation observed,
+            Direction direction,
+            List<ObjectRef> included) {
         // For a VM that was not recovered, the version at its own site is authoritative.
-        Set<String> left = observed.notRecoveredAt(way.from());
-        return of(view, observed, way, member -> !left.contains(member.name()), included);
+        Set<String> left = observed.notRecoveredAt(direction.from());
+        return of(view, observed, direction, member -> !left.contains(member.name()), included);
     }
 
     /** The policies that a failover in this direction is waiting for. */
     static List<DefinitionPair> ofAbsentPolicies(
-            TenantView view, GroupObservation observed, Direction way, List<ObjectRef> included) {
-        return of(view, observed, way, _ -> false, included).getFirst();
+            TenantView view,
+            GroupObservation observed,
+            Direction direction,
+            List<ObjectRef> included) {
+        return of(view, observed, direction, _ -> false, included).getFirst();
     }
 
     /**
@@ -99,12 +105,12 @@ public final class DefinitionPairs {
     private static List<List<DefinitionPair>> of(
             TenantView view,
             GroupObservation observed,
-            Direction way,
+            Direction direction,
             Predicate<Member> which,
             List<ObjectRef> included) {
-        DefinitionPairs pairs = new DefinitionPairs(view, way, observed);
+        DefinitionPairs pairs = new DefinitionPairs(view, direction, observed);
         included.forEach(id -> pairs.add(0, id, "", !IncludedResources.isRequired(id.kind())));
-        observed.site(way.from()).stream()
+        observed.site(direction.from()).stream()
                 .flatMap(site -> site.members().stream())
                 .filter(member -> member.takenBy().isEmpty())
                 .filter(which)
@@ -290,10 +296,10 @@ public final class DefinitionPairs {
      * Whether a PVC must wait for its PV. If that cluster's volume controller has not seen the
      * reserved PV yet, it may bind the PVC to a new, empty one.
      */
-    public static boolean awaitsVolume(TenantView view, Direction way, DefinitionPair pair) {
+    public static boolean awaitsVolume(TenantView view, Direction direction, DefinitionPair pair) {
         return pair.id().kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
                 && (pair.there().isAbsent() || pair.backing().equals(new Backing.Other("")))
-                && new PvcVolumes(view, way).isPending(pair.id());
+                && new PvcVolumes(view, direction).isPending(pair.id());
     }
 
     /**

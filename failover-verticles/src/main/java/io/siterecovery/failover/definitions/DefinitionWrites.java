@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.adapter.Deletions;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.KubernetesEvents;
 import io.siterecovery.failover.adapter.RetainedVolumes;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.deletion.DeletionReason;
@@ -65,8 +65,8 @@ public final class DefinitionWrites {
     public Future<Void> delete(
             ClusterId cluster, ObjectRef id, JsonNode found, DeletionReason reason) {
         KubernetesApi api = ports.cluster(cluster.name());
-        Events.InvolvedObject object =
-                new Events.InvolvedObject(
+        KubernetesEvents.InvolvedObject object =
+                new KubernetesEvents.InvolvedObject(
                         id.kind(), id.namespace(), id.name(), found.at("/metadata/uid").asText());
         String version = found.at("/metadata/resourceVersion").asText();
         return RetainedVolumes.check(api, found.at("/spec/volumeName").asText())

@@ -42,8 +42,8 @@ final class NamespaceLimits {
     }
 
     RemainingQuota remaining(GroupObservation observed, ClusterId site) {
-        SiteNamespace place = new SiteNamespace(site, observed.group().namespace());
-        CachedResult last = results.get(place);
+        SiteNamespace namespace = new SiteNamespace(site, observed.group().namespace());
+        CachedResult last = results.get(namespace);
         if (last != null) {
             RemainingQuota before = await(last.remaining());
             Duration ttl =
@@ -53,14 +53,14 @@ final class NamespaceLimits {
             }
         }
         Future<RemainingQuota> remaining =
-                new NamespaceQuotas(ports).remaining(site, place.namespace());
-        results.put(place, new CachedResult(remaining, observed.now()));
+                new NamespaceQuotas(ports).remaining(site, namespace.namespace());
+        results.put(namespace, new CachedResult(remaining, observed.now()));
         return await(remaining);
     }
 
     /** A failover changes what is used at both sites. */
     void forget(String namespace) {
-        results.keySet().removeIf(place -> place.namespace().equals(namespace));
+        results.keySet().removeIf(siteNamespace -> siteNamespace.namespace().equals(namespace));
     }
 
     /** A limit that keeps a VM from starting, or soon might, is read again without an event. */

@@ -59,9 +59,11 @@ final class PodAffinityCheck {
     }
 
     /** One message per unschedulable VM, naming the missing pods. */
-    List<String> waiting(GroupId group, GroupObservation observed, Direction way) {
+    List<String> waiting(GroupId group, GroupObservation observed, Direction direction) {
         List<Member> members =
-                observed.site(way.from()).map(GroupObservation.Site::members).orElse(List.of());
+                observed.site(direction.from())
+                        .map(GroupObservation.Site::members)
+                        .orElse(List.of());
         List<Rule> rules =
                 members.stream()
                         .flatMap(member -> rules(member).stream())
@@ -73,7 +75,7 @@ final class PodAffinityCheck {
         }
         CachedResult last = results.get(group);
         if (last != null
-                && last.direction().equals(way)
+                && last.direction().equals(direction)
                 && last.rules().equals(rules)
                 && last.until().isAfter(observed.now())) {
             return last.waiting();
@@ -81,17 +83,18 @@ final class PodAffinityCheck {
         Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
         List<String> waiting =
                 rules.stream()
-                        .filter(rule -> await(isUnmet(rule, names, way)))
+                        .filter(rule -> await(isUnmet(rule, names, direction)))
                         .map(
                                 rule ->
                                         "VM %s cannot be scheduled on %s until a pod matching %s runs in namespace %s (required podAffinity)"
                                                 .formatted(
                                                         rule.vm(),
-                                                        way.to(),
+                                                        direction.to(),
                                                         rule.selector(),
                                                         rule.namespace()))
                         .toList();
-        results.put(group, new CachedResult(way, rules, observed.now().plus(CACHE_TTL), waiting));
+        results.put(
+                group, new CachedResult(direction, rules, observed.now().plus(CACHE_TTL), waiting));
         return waiting;
     }
 
@@ -105,15 +108,15 @@ final class PodAffinityCheck {
     }
 
     /** A failed call does not count as an unmet rule. */
-    private Future<Boolean> isUnmet(Rule rule, Set<String> members, Direction way) {
+    private Future<Boolean> isUnmet(Rule rule, Set<String> members, Direction direction) {
 
-        return has(way.to(), rule, _ -> true)
+        return has(direction.to(), rule, _ -> true)
                 .compose(
                         there ->
                                 there
                                         ? Future.succeededFuture(there)
                                         : has(
-                                                way.from(),
+                                                direction.from(),
                                                 rule,
                                                 pod -> members.contains(RunningVms.vmOf(pod))))
                 .map(met -> !met)

@@ -11,7 +11,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.status.EditFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.ObjectName;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.failover.view.AddedDisks;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -39,7 +39,7 @@ record StandbyObjects(
     @Override
     public Optional<Obstacle> newObstacle(boolean sizeOnly) {
         ClusterId standby = memory.direction.to();
-        ObjectName name = new ObjectName(observed.group().namespace(), vm);
+        SiteObjectName name = new SiteObjectName(observed.group().namespace(), vm);
         EditFit fit = new EditFit(observed, standby, memory.quota);
         return definition()
                 .flatMap(

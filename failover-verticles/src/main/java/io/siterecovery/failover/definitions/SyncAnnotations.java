@@ -5,7 +5,7 @@ import static io.vertx.core.Future.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.KubernetesEvents;
 import io.siterecovery.failover.adapter.Seals;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
@@ -55,8 +55,9 @@ record SyncAnnotations(DeploymentServices services, SyncCache memory) {
         if (seal.isEmpty()) {
             memory.seals.remove(id);
         }
-        Events.InvolvedObject object =
-                new Events.InvolvedObject(id.kind(), id.namespace(), id.name(), copy.uid());
+        KubernetesEvents.InvolvedObject object =
+                new KubernetesEvents.InvolvedObject(
+                        id.kind(), id.namespace(), id.name(), copy.uid());
         return seal.filter(value -> !copy.deleting() && !value.equals(memory.seals.get(id)))
                 .map(
                         value ->

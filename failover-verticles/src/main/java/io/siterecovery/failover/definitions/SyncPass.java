@@ -110,12 +110,12 @@ final class SyncPass {
      * objects are read and compared.
      */
     private Future<Void> sync(DefinitionPair pair) {
-        boolean unseen =
+        boolean unobserved =
                 pair.there().isAbsent()
                         && memory.accepted(pair).isEmpty()
                         && !pair.id().kind().isConfiguration();
-        Future<Void> looked = sync(pair, unseen ? nothing() : found(pair));
-        return (unseen ? looked.recover(why -> syncExisting(pair, why)) : looked)
+        Future<Void> inspected = sync(pair, unobserved ? nothing() : found(pair));
+        return (unobserved ? inspected.recover(why -> syncExisting(pair, why)) : inspected)
                 .recover(failure -> refused(pair, failure));
     }
 

@@ -42,7 +42,7 @@ final class CatchUp {
                 Objects.requireNonNullElse(memory.advancedAt, stored.fact().meta().createdAt());
         Instant from =
                 stored.state() instanceof StartingVms starting
-                        ? starts.countsFrom(starting.plan().target(), since)
+                        ? starts.countsFrom(starting.accepted().target(), since)
                         : since;
         return new Lag(
                 view.isBehind(now), Duration.between(since, from).plus(view.lostSince(from, now)));
@@ -97,6 +97,6 @@ final class CatchUp {
     private Optional<Instant> missedDeadline(Stored stored, FailoverMemory memory) {
         Instant now = runtime.now();
         return lag(stored, memory, now)
-                .missedDeadline(stored.state(), stored.order(), stored.limits(), now);
+                .missedDeadline(stored.state(), stored.request(), stored.limits(), now);
     }
 }

@@ -88,7 +88,7 @@ final class FailoverEffectExecutor {
     void request(Stored stored, GroupObservation observed, List<DrbdCommand> commands) {
         drbdRequests.request(
                 observed,
-                new ActionOrigin.Failover(stored.order().name(), stored.fact()),
+                new ActionOrigin.Failover(stored.request().name(), stored.fact()),
                 commands);
     }
 
@@ -113,13 +113,13 @@ final class FailoverEffectExecutor {
             LOG.atInfo()
                     .addKeyValue("tenant", runtime.tenant())
                     .addKeyValue("group", group)
-                    .addKeyValue("failover", stored.order().name())
-                    .addKeyValue("correlationid", stored.order().uid())
+                    .addKeyValue("failover", stored.request().name())
+                    .addKeyValue("correlationid", stored.request().uid())
                     .addKeyValue("taint", taint)
                     .log("taint removed");
             log.step(
                     group,
-                    stored.order().name(),
+                    stored.request().name(),
                     stored.fact(),
                     "TaintRemoved",
                     message,

@@ -121,10 +121,10 @@ public final class FailoverEffects {
     }
 
     private Future<Fence> fenceAfterError(Throwable e, KubernetesApi cluster) {
-        boolean answered =
+        boolean responded =
                 e instanceof KubernetesFailure f
                         && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID);
-        return answered ? fenceIfAdmitted(cluster) : Future.failedFuture(e);
+        return responded ? fenceIfAdmitted(cluster) : Future.failedFuture(e);
     }
 
     private static boolean isDeniedByFence(Throwable e) {

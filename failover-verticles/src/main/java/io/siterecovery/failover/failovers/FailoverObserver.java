@@ -3,7 +3,7 @@ package io.siterecovery.failover.failovers;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation;
@@ -50,10 +50,10 @@ public final class FailoverObserver {
      * @param usage of the target, read for this request
      */
     Preflight.Observed preflight(Stored stored, Instant now, Usage usage) {
-        FailoverRequest order = stored.order();
-        Subject subject = subject(order, now, usage);
+        FailoverRequest request = stored.request();
+        Subject subject = subject(request, now, usage);
         Optional<ClusterId> target =
-                tenant.siteOf(order.spec().targetCluster()).map(ClusterId::new);
+                tenant.siteOf(request.spec().targetCluster()).map(ClusterId::new);
         return new Preflight.Observed(
                 now,
                 views.absenceCounts(now),
@@ -62,7 +62,7 @@ public final class FailoverObserver {
                 views.diagnoses(now),
                 // An emergency failover ignores other groups on the node: its VMs tolerate the
                 // taints.
-                order.isEmergency() ? Taints.NONE : taints(subject, target, now),
+                request.isEmergency() ? Taints.NONE : taints(subject, target, now),
                 stored.limits(),
                 concurrencyLimit(),
                 lockBeingReleased(subject),
@@ -70,13 +70,13 @@ public final class FailoverObserver {
     }
 
     /** The group that a Failover has locked, even if its status does not name the group yet. */
-    Optional<GroupId> lockedBy(FailoverRequest order) {
+    Optional<GroupId> lockedBy(FailoverRequest request) {
         return views.groups().stream()
-                .filter(group -> group.name().equals(order.spec().protectionGroup()))
+                .filter(group -> group.name().equals(request.spec().protectionGroup()))
                 .filter(
                         group ->
                                 views.ownership(group)
-                                        .filter(o -> o.ownership().isLockedBy(order.uid()))
+                                        .filter(o -> o.ownership().isLockedBy(request.uid()))
                                         .isPresent())
                 .findFirst();
     }
@@ -135,8 +135,8 @@ public final class FailoverObserver {
     }
 
     /** Whether a request is for this group. */
-    boolean isFor(FailoverRequest order, GroupId group, Instant now) {
-        return subject(order, now, Usage.UNREAD) instanceof Subject.Known(var found, _, _)
+    boolean isFor(FailoverRequest request, GroupId group, Instant now) {
+        return subject(request, now, Usage.UNREAD) instanceof Subject.Known(var found, _, _)
                 && found.equals(group);
     }
 
@@ -147,18 +147,18 @@ public final class FailoverObserver {
                 : Taints.NONE;
     }
 
-    private Subject subject(FailoverRequest order, Instant now, Usage usage) {
+    private Subject subject(FailoverRequest request, Instant now, Usage usage) {
         List<GroupId> named =
                 views.groups().stream()
-                        .filter(g -> g.name().equals(order.spec().protectionGroup()))
-                        .filter(g -> inNamespace(g, order))
+                        .filter(g -> g.name().equals(request.spec().protectionGroup()))
+                        .filter(g -> inNamespace(g, request))
                         .toList();
         if (named.isEmpty()) {
-            return order.origin().startsWith(FactKey.QUORUM + "/")
-                    ? views.quorumFault(order.spec().protectionGroup())
-                            .<Subject>map(why -> invalidOnQuorumCluster(order, why))
-                            .orElseGet(() -> new Subject.Unknown(similar(order)))
-                    : new Subject.Unknown(similar(order));
+            return request.origin().startsWith(FactKey.QUORUM + "/")
+                    ? views.quorumFault(request.spec().protectionGroup())
+                            .<Subject>map(why -> invalidOnQuorumCluster(request, why))
+                            .orElseGet(() -> new Subject.Unknown(similar(request)))
+                    : new Subject.Unknown(similar(request));
         }
         List<GroupId> best =
                 named.size() == 1
@@ -175,28 +175,28 @@ public final class FailoverObserver {
                     .orElseGet(Subject.Unknown::new);
         }
         StartCheck start =
-                tenant.siteOf(order.spec().targetCluster())
+                tenant.siteOf(request.spec().targetCluster())
                         .map(site -> new GroupFit(observed).check(new ClusterId(site), usage))
                         .orElse(StartCheck.CLEAR);
         return new Subject.Known(
                 group,
-                summarize(observed, order, start),
-                vms -> summarize(observed.of(vms), order, start.narrowedTo(vms::contains)));
+                summarize(observed, request, start),
+                vms -> summarize(observed.of(vms), request, start.narrowedTo(vms::contains)));
     }
 
-    private Subject invalidOnQuorumCluster(FailoverRequest order, String why) {
+    private Subject invalidOnQuorumCluster(FailoverRequest request, String why) {
         return new Subject.Invalid(
-                new GroupId(tenant.namespace(), order.spec().protectionGroup()), why);
+                new GroupId(tenant.namespace(), request.spec().protectionGroup()), why);
     }
 
     /**
      * Groups with a similar name. A request from a workload cluster only sees its own namespace.
      */
-    private List<GroupId> similar(FailoverRequest order) {
-        boolean anywhere = order.origin().startsWith(FactKey.QUORUM + "/");
+    private List<GroupId> similar(FailoverRequest request) {
+        boolean anywhere = request.origin().startsWith(FactKey.QUORUM + "/");
         return SimilarNames.to(
-                order.spec().protectionGroup(),
-                views.groups().stream().filter(g -> anywhere || inNamespace(g, order)).toList(),
+                request.spec().protectionGroup(),
+                views.groups().stream().filter(g -> anywhere || inNamespace(g, request)).toList(),
                 GroupId::name);
     }
 
@@ -204,21 +204,21 @@ public final class FailoverObserver {
      * Whether a group is in the requested namespace. A request in {@code dr-<d>} may also name
      * {@code dr-<d>} itself, for a group that is defined there.
      */
-    private boolean inNamespace(GroupId group, FailoverRequest order) {
-        String wanted = order.spec().protectionGroupNamespace();
+    private boolean inNamespace(GroupId group, FailoverRequest request) {
+        String wanted = request.spec().protectionGroupNamespace();
         return wanted == null
                 || wanted.equals(group.namespace())
                 || (wanted.equals(tenant.namespace())
-                        && order.origin().startsWith(FactKey.QUORUM + "/")
+                        && request.origin().startsWith(FactKey.QUORUM + "/")
                         && views.isDefinedOnQuorumCluster(group));
     }
 
     private ObservedGroup summarize(
-            GroupObservation observed, FailoverRequest order, StartCheck start) {
+            GroupObservation observed, FailoverRequest request, StartCheck start) {
         return new GroupReport(observed)
                 .preflightInput(
-                        tenant.siteOf(order.spec().targetCluster()).map(ClusterId::new),
-                        order.isEmergency(),
+                        tenant.siteOf(request.spec().targetCluster()).map(ClusterId::new),
+                        request.isEmergency(),
                         start);
     }
 
@@ -227,7 +227,7 @@ public final class FailoverObserver {
     }
 
     Observation observe(
-            FailoverPlan plan,
+            AcceptedFailover accepted,
             GroupObservation group,
             FailoverMemory memory,
             boolean cancelled,
@@ -236,20 +236,20 @@ public final class FailoverObserver {
                 group.now(),
                 instanceId,
                 group.ownership(),
-                diagnosed(plan.source(), group),
-                diagnosed(plan.target(), group),
+                diagnosed(accepted.source(), group),
+                diagnosed(accepted.target(), group),
                 group.replication(),
                 memory.fence,
                 Optional.ofNullable(memory.topicEnds),
                 Optional.ofNullable(memory.inspection),
                 memory.desiredStateShown,
                 cancelled,
-                Taints.observed(group.taints().toRemoveAt(plan.target()))
+                Taints.observed(group.taints().toRemoveAt(accepted.target()))
                         .withCheck(Optional.ofNullable(memory.affectedGroups)),
                 group.frozenBy(),
                 hold,
                 memory.isIn(FailoverStep.CLOSING)
-                        ? new GroupFit(group).check(plan.target(), Usage.UNREAD).obstacles()
+                        ? new GroupFit(group).check(accepted.target(), Usage.UNREAD).obstacles()
                         : List.of());
     }
 

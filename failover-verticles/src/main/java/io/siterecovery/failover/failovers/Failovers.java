@@ -218,16 +218,16 @@ public final class Failovers implements Capability {
     }
 
     private Future<Void> addFinalizer(Stored stored) {
-        return store.addFinalizer(stored.order().name(), stored.fact());
+        return store.addFinalizer(stored.request().name(), stored.fact());
     }
 
     private Optional<Instant> requeueAt(Stored stored, FailoverMemory memory, Instant now) {
 
         Lag lag = catchUp.lag(stored, memory, runtime.now());
         if (lag.behind() && !(stored.state() instanceof Finished)) {
-            open.awaitHeartbeats(stored.order().name());
+            open.awaitHeartbeats(stored.request().name());
             return Optional.of(
-                    runtime.now().plus(stored.order().hasHold() ? HELD_PROOF_AGE : WHILE_BEHIND));
+                    runtime.now().plus(stored.request().hasHold() ? HELD_PROOF_AGE : WHILE_BEHIND));
         }
         if (catchUp.awaitsFacts(stored, memory)) {
             return Optional.of(runtime.now().plus(OVERDUE_INTERVAL));
@@ -259,7 +259,7 @@ public final class Failovers implements Capability {
         Instant now = runtime.now();
         steps.lookUpRequester(stored);
         Lag lag = catchUp.lag(stored, memory, now);
-        if (lag.holds(pending, stored.order(), stored.limits(), now)) {
+        if (lag.holds(pending, stored.request(), stored.limits(), now)) {
             return awaitView(
                     stored, pending, () -> Progress.waiting(BlockingReason.BEHIND), memory);
         }
@@ -268,12 +268,12 @@ public final class Failovers implements Capability {
                 lag.evaluate(
                         pending, extended -> preflightRunner.evaluate(extended, stored, observed));
         if (next instanceof Pending) {
-            open.awaitHeartbeats(stored.order().name());
-            if (stored.order().isReprotect()) {
+            open.awaitHeartbeats(stored.request().name());
+            if (stored.request().isReprotect()) {
                 reprotect(stored, observed);
             }
             if (observed.queueReason().isPresent()) {
-                waitingForLimit.add(stored.order().name());
+                waitingForLimit.add(stored.request().name());
             }
         }
         if (next.equals(pending) && stored.status().step() != null) {
@@ -285,8 +285,8 @@ public final class Failovers implements Capability {
             Progress progress =
                     switch (next) {
                         case Pending _ -> progressReports.waiting(stored, observed);
-                        case Finished _ when stored.order().isDryRun() ->
-                                progressReports.dryRun(stored.order(), observed, next);
+                        case Finished _ when stored.request().isDryRun() ->
+                                progressReports.dryRun(stored.request(), observed, next);
                         case Active _, Finished _ -> Progress.NONE;
                     };
             // Many requests may be rejected at once, so those writes have low priority.
@@ -307,7 +307,7 @@ public final class Failovers implements Capability {
     private boolean awaitView(
             Stored stored, FailoverState same, Supplier<Progress> progress, FailoverMemory memory) {
         Instant now = runtime.now();
-        open.awaitHeartbeats(stored.order().name());
+        open.awaitHeartbeats(stored.request().name());
         if (view.lag().isOverloaded(now) && (same instanceof Pending || !needsFinalizer(stored))) {
             memory.statusWriter.write(store, stored, same, progress, now);
         }
@@ -316,7 +316,7 @@ public final class Failovers implements Capability {
 
     /** Waits for the first stored status, which names the user who approved the repair. */
     private void reprotect(Stored stored, Preflight.Observed observed) {
-        List<DrbdCommand> commands = Reprotection.commands(stored.order(), observed);
+        List<DrbdCommand> commands = Reprotection.commands(stored.request(), observed);
         if (stored.status().step() != null
                 && !commands.isEmpty()
                 && observed.subject() instanceof Preflight.Subject.Known known) {
@@ -332,7 +332,7 @@ public final class Failovers implements Capability {
      * one.
      */
     private boolean step(Stored stored, Active state, FailoverMemory memory) {
-        GroupObservation group = observer.group(state.plan().group(), runtime.now());
+        GroupObservation group = observer.group(state.accepted().group(), runtime.now());
         if (!runtime.mayActFor(group.group(), group.ownership())) {
             return false;
         }
@@ -341,12 +341,12 @@ public final class Failovers implements Capability {
                 && refreshOwnership(group)) {
             return true;
         }
-        if (state.plan().forced()) {
-            memory.lookUpClient(() -> fieldManagers.of(stored.order().name(), stored.fact()));
+        if (state.accepted().forced()) {
+            memory.lookUpClient(() -> fieldManagers.of(stored.request().name(), stored.fact()));
         }
-        Observation observed = observe(state, group, memory, stored.order());
+        Observation observed = observe(state, group, memory, stored.request());
         if (state instanceof FailoverState.StartingVms) {
-            group.site(state.plan().target())
+            group.site(state.accepted().target())
                     .ifPresent(target -> catchUp.starting(target, memory, observed.now()));
         }
         Lag lag = catchUp.lag(stored, memory, observed.now());
@@ -363,7 +363,8 @@ public final class Failovers implements Capability {
                 observer.staleBecause(observed.now()).isPresent()
                         ? new Decision(state, List.of())
                         : lag.decide(state, s -> decisions.step(s, observed, runtime.tenant()));
-        boolean sourceUndetermined = observer.isUndetermined(state.plan().source(), observed.now());
+        boolean sourceUndetermined =
+                observer.isUndetermined(state.accepted().source(), observed.now());
         Decision decision =
                 StaleView.givesUpEarly(extended, decided, observed, sourceUndetermined)
                         ? new Decision(state, List.of())
@@ -383,10 +384,10 @@ public final class Failovers implements Capability {
             return true;
         }
         if (decision.awaitsHeartbeats(observed)) {
-            open.awaitHeartbeats(stored.order().name());
+            open.awaitHeartbeats(stored.request().name());
         }
         List<Future<?>> running = act(stored, group, decision.effects(), memory);
-        leases.publish(state.plan(), group.ownership());
+        leases.publish(state.accepted(), group.ownership());
         if (!needsFinalizer(stored)) {
             memory.statusWriter.write(store, stored, state, progress, observed.now());
         }
@@ -438,28 +439,30 @@ public final class Failovers implements Capability {
      * stopped.
      */
     private Observation observe(
-            Active state, GroupObservation group, FailoverMemory memory, FailoverRequest order) {
-        boolean cancelled = order.isCancelled();
+            Active state, GroupObservation group, FailoverMemory memory, FailoverRequest request) {
+        boolean cancelled = request.isCancelled();
         Hold hold =
-                !order.hasHold() ? Hold.NONE : isEmergencyQueued(group) ? Hold.PREEMPTED : Hold.SET;
-        Observation observed = observer.observe(state.plan(), group, memory, cancelled, hold);
+                !request.hasHold()
+                        ? Hold.NONE
+                        : isEmergencyQueued(group) ? Hold.PREEMPTED : Hold.SET;
+        Observation observed = observer.observe(state.accepted(), group, memory, cancelled, hold);
         if (memory.inspection == null || StepScope.of(state, observed).source().allStopped()) {
             return observed;
         }
         memory.inspection = null;
-        return observer.observe(state.plan(), group, memory, cancelled, hold);
+        return observer.observe(state.accepted(), group, memory, cancelled, hold);
     }
 
     private boolean isEmergencyQueued(GroupObservation group) {
         return open.emergencies(group.group().name()).stream()
                 .flatMap(name -> store.cached(name).map(fact -> records.read(name, fact)).stream())
                 .filter(other -> other.state() instanceof Pending pending && pending.queued())
-                .map(Stored::order)
+                .map(Stored::request)
                 .anyMatch(
-                        order ->
-                                !order.isDryRun()
-                                        && !order.isCancelled()
-                                        && observer.isFor(order, group.group(), group.now()));
+                        request ->
+                                !request.isDryRun()
+                                        && !request.isCancelled()
+                                        && observer.isFor(request, group.group(), group.now()));
     }
 
     /** Reads the ownership into the view, and returns whether the view was behind. */
@@ -469,8 +472,8 @@ public final class Failovers implements Capability {
     }
 
     private boolean cleanUp(Stored stored, FailoverMemory memory) {
-        String uid = stored.order().uid();
-        Optional<GroupId> group = operatedOn(stored).or(() -> observer.lockedBy(stored.order()));
+        String uid = stored.request().uid();
+        Optional<GroupId> group = operatedOn(stored).or(() -> observer.lockedBy(stored.request()));
         if (group.filter(id -> orphanedLocks.requiresOperator(id, uid)).isPresent()) {
             return false;
         }
@@ -478,15 +481,15 @@ public final class Failovers implements Capability {
             return true;
         }
         if (!FailoverStore.hasFinalizer(stored.fact())) {
-            memories.forget(stored.order().name());
+            memories.forget(stored.request().name());
             return false;
         }
         // While our finalizer is present, a later reconcile retries deleting the Leases.
         if (group.isPresent() && memory.leaseDeleteAttempts++ < MAX_LEASE_DELETE_ATTEMPTS) {
             await(leases.delete(group.get(), uid));
         }
-        memories.forget(stored.order().name());
-        await(store.removeFinalizer(stored.order().name(), stored.fact()));
+        memories.forget(stored.request().name());
+        await(store.removeFinalizer(stored.request().name(), stored.fact()));
         return true;
     }
 

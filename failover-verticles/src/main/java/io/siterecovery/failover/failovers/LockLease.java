@@ -7,7 +7,7 @@ import io.siterecovery.failover.adapter.MicroTime;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.core.deletion.DeletionReason;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.runtime.DeferredWork;
@@ -77,75 +77,78 @@ public final class LockLease {
     }
 
     /** Creates and renews the Leases of a running operation, asynchronously. */
-    public void publish(FailoverPlan plan, Optional<ObservedOwnership> ownership) {
-        boolean held = ownership.filter(o -> isHeld(o, plan)).isPresent();
+    public void publish(AcceptedFailover accepted, Optional<ObservedOwnership> ownership) {
+        boolean held = ownership.filter(o -> isHeld(o, accepted)).isPresent();
         Instant now = Instant.now(ports.clock());
-        Published before = published.get(plan.group());
-        if (!held || (before != null && isFresh(before, plan, now))) {
+        Published before = published.get(accepted.group());
+        if (!held || (before != null && isFresh(before, accepted, now))) {
             return;
         }
-        forget(plan.group());
+        forget(accepted.group());
         Map<String, Object> spec =
                 Map.of(
                         "holderIdentity",
-                        identity(plan.uid()),
+                        identity(accepted.uid()),
                         "leaseDurationSeconds",
                         LEASE_DURATION.toSeconds(),
                         "acquireTime",
-                        MicroTime.of(plan.startedAt()),
+                        MicroTime.of(accepted.startedAt()),
                         "renewTime",
                         MicroTime.of(now));
-        Published asked = new Published(plan.uid(), now, List.of());
-        published.put(plan.group(), asked);
+        Published asked = new Published(accepted.uid(), now, List.of());
+        published.put(accepted.group(), asked);
         deferred.run(
                 () -> {
-                    if (asked.equals(published.get(plan.group()))) {
-                        publishIfHeld(plan, asked, spec);
+                    if (asked.equals(published.get(accepted.group()))) {
+                        publishIfHeld(accepted, asked, spec);
                     }
                 });
     }
 
-    private static boolean isFresh(Published before, FailoverPlan plan, Instant now) {
-        return before.uid().equals(plan.uid()) && now.isBefore(before.at().plus(RENEW_INTERVAL));
+    private static boolean isFresh(Published before, AcceptedFailover accepted, Instant now) {
+        return before.uid().equals(accepted.uid())
+                && now.isBefore(before.at().plus(RENEW_INTERVAL));
     }
 
     /**
      * Recreates a deleted Lease only if the operation still holds the lock. A paused instance may
      * observe the deletion before it observes the release.
      */
-    private void publishIfHeld(FailoverPlan plan, Published asked, Map<String, Object> spec) {
+    private void publishIfHeld(
+            AcceptedFailover accepted, Published asked, Map<String, Object> spec) {
         Urgency.TELLS
-                .during(() -> ownerships.read(plan.group()))
+                .during(() -> ownerships.read(accepted.group()))
                 .onSuccess(
                         now -> {
-                            boolean still = asked.equals(published.get(plan.group()));
-                            if (still && now.filter(o -> isHeld(o, plan)).isPresent()) {
-                                Urgency.TELLS.during(() -> publish(plan, asked.at(), spec));
+                            boolean still = asked.equals(published.get(accepted.group()));
+                            if (still && now.filter(o -> isHeld(o, accepted)).isPresent()) {
+                                Urgency.TELLS.during(() -> publish(accepted, asked.at(), spec));
                             }
                         });
     }
 
-    private static boolean isHeld(ObservedOwnership ownership, FailoverPlan plan) {
-        return ownership.ownership().isLockedBy(plan.uid());
+    private static boolean isHeld(ObservedOwnership ownership, AcceptedFailover accepted) {
+        return ownership.ownership().isLockedBy(accepted.uid());
     }
 
-    private Published publish(FailoverPlan plan, Instant at, Map<String, Object> spec) {
-        List<LeaseRef> places = leaseRefs(plan.group()).stream().filter(this::isReachable).toList();
+    private Published publish(AcceptedFailover accepted, Instant at, Map<String, Object> spec) {
+        List<LeaseRef> refs =
+                leaseRefs(accepted.group()).stream().filter(this::isReachable).toList();
         writing.put(
-                plan.group(), Future.join(places.stream().map(place -> put(place, spec)).toList()));
+                accepted.group(), Future.join(refs.stream().map(ref -> put(ref, spec)).toList()));
         List<Watch> watches =
-                places.stream()
+                refs.stream()
                         .map(
-                                place ->
-                                        place.cluster()
+                                ref ->
+                                        ref.cluster()
                                                 .follow(
                                                         ResourceKind.LEASE,
-                                                        place.namespace(),
-                                                        Selector.named(place.name()),
-                                                        new LeaseWatcher(plan.group())))
+                                                        ref.namespace(),
+                                                        Selector.named(ref.name()),
+                                                        new LeaseWatcher(accepted.group())))
                         .toList();
-        Published now = new Published(plan.uid(), at, watches);
-        published.put(plan.group(), now);
+        Published now = new Published(accepted.uid(), at, watches);
+        published.put(accepted.group(), now);
         return now;
     }
 
@@ -160,54 +163,52 @@ public final class LockLease {
         if (known != null && known.uid().equals(uid)) {
             forget(group);
         }
-        List<LeaseRef> places = leaseRefs(group);
-        places.stream()
-                .filter(place -> !isReachable(place))
-                .forEach(place -> leftovers.put(place, uid));
+        List<LeaseRef> refs = leaseRefs(group);
+        refs.stream().filter(ref -> !isReachable(ref)).forEach(ref -> leftovers.put(ref, uid));
         // A lease that is being written would otherwise be created after its deletion.
         return writing.getOrDefault(group, Future.succeededFuture())
                 .transform(
                         _ ->
                                 Future.join(
-                                        places.stream()
+                                        refs.stream()
                                                 .filter(this::isReachable)
-                                                .map(place -> removeOrKeep(place, uid))
+                                                .map(ref -> removeOrKeep(ref, uid))
                                                 .toList()))
                 .mapEmpty();
     }
 
     /** Deletes Leases that remained on an unreachable site, once it is reachable again. */
     public void deleteLeftovers() {
-        for (LeaseRef place : List.copyOf(leftovers.keySet())) {
-            String uid = leftovers.get(place);
-            if (uid != null && isReachable(place)) {
-                leftovers.remove(place);
-                Urgency.TELLS.during(() -> removeOrKeep(place, uid));
+        for (LeaseRef ref : List.copyOf(leftovers.keySet())) {
+            String uid = leftovers.get(ref);
+            if (uid != null && isReachable(ref)) {
+                leftovers.remove(ref);
+                Urgency.TELLS.during(() -> removeOrKeep(ref, uid));
             }
         }
     }
 
-    private Future<Void> removeOrKeep(LeaseRef place, String uid) {
-        return remove(place, uid).onFailure(_ -> leftovers.put(place, uid));
+    private Future<Void> removeOrKeep(LeaseRef ref, String uid) {
+        return remove(ref, uid).onFailure(_ -> leftovers.put(ref, uid));
     }
 
-    private Future<Void> remove(LeaseRef place, String uid) {
-        return place.cluster()
-                .get(ResourceKind.LEASE, place.namespace(), place.name())
+    private Future<Void> remove(LeaseRef ref, String uid) {
+        return ref.cluster()
+                .get(ResourceKind.LEASE, ref.namespace(), ref.name())
                 .compose(
                         found ->
                                 found.filter(lease -> holder(lease).equals(identity(uid)))
-                                        .map(lease -> remove(place, lease))
+                                        .map(lease -> remove(ref, lease))
                                         .orElseGet(Future::succeededFuture));
     }
 
-    private Future<Void> remove(LeaseRef place, GenericKubernetesResource lease) {
+    private Future<Void> remove(LeaseRef ref, GenericKubernetesResource lease) {
         return new Deletions(ports)
                 .delete(
-                        place.cluster(),
+                        ref.cluster(),
                         ResourceKind.LEASE,
-                        place.namespace(),
-                        place.name(),
+                        ref.namespace(),
+                        ref.name(),
                         lease.getMetadata().getUid(),
                         DeletionReason.LOCK_RELEASED)
                 .recover(
@@ -240,25 +241,25 @@ public final class LockLease {
 
     private List<LeaseRef> leaseRefs(GroupId group) {
         String name = "failover-lock-" + group.name();
-        List<LeaseRef> places = new ArrayList<>();
-        places.add(
+        List<LeaseRef> refs = new ArrayList<>();
+        refs.add(
                 new LeaseRef(
                         ports.quorum(),
                         ports.tenant().namespace(),
                         "failover-lock-" + group.ownershipName()));
         for (KubernetesApi site : List.of(ports.primary(), ports.dr())) {
-            places.add(new LeaseRef(site, group.namespace(), name));
+            refs.add(new LeaseRef(site, group.namespace(), name));
         }
-        return places;
+        return refs;
     }
 
     /**
      * An unreachable cluster gets no Lease: users could not read it, and each call ties up a
      * connection.
      */
-    private boolean isReachable(LeaseRef place) {
-        return place.cluster().name().equals(FactKey.QUORUM)
-                || isReachable.test(place.cluster().name());
+    private boolean isReachable(LeaseRef ref) {
+        return ref.cluster().name().equals(FactKey.QUORUM)
+                || isReachable.test(ref.cluster().name());
     }
 
     /** Watches one Lease of a running operation. */
@@ -286,14 +287,14 @@ public final class LockLease {
         public void lost(KubernetesFailure failure) {}
     }
 
-    private static Future<Void> put(LeaseRef place, Map<String, Object> spec) {
-        return place.cluster()
+    private static Future<Void> put(LeaseRef ref, Map<String, Object> spec) {
+        return ref.cluster()
                 .create(
                         ResourceKind.LEASE,
                         ResponseFacts.object(
                                 ResourceKind.LEASE,
-                                place.namespace(),
-                                place.name(),
+                                ref.namespace(),
+                                ref.name(),
                                 Map.of(),
                                 Map.of("spec", spec)))
                 .<Void>mapEmpty()
@@ -301,16 +302,16 @@ public final class LockLease {
                         e ->
                                 e instanceof KubernetesFailure f
                                                 && f.reason() == Reason.ALREADY_EXISTS
-                                        ? replace(place, spec)
+                                        ? replace(ref, spec)
                                         : Future.succeededFuture());
     }
 
-    private static Future<Void> replace(LeaseRef place, Map<String, Object> spec) {
-        return place.cluster()
+    private static Future<Void> replace(LeaseRef ref, Map<String, Object> spec) {
+        return ref.cluster()
                 .mergePatch(
                         ResourceKind.LEASE,
-                        place.namespace(),
-                        place.name(),
+                        ref.namespace(),
+                        ref.name(),
                         ResourceJson.mapper()
                                 .createObjectNode()
                                 .set("spec", ResourceJson.mapper().valueToTree(spec)))

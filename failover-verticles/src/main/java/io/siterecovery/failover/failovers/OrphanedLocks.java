@@ -172,7 +172,7 @@ final class OrphanedLocks {
             await(ownerships.write(id, current, current.ownership().takenBy(runtime.instanceId())));
             return true;
         }
-        boolean answers =
+        boolean reachable =
                 current.ownership()
                         .owner()
                         .home()
@@ -180,7 +180,7 @@ final class OrphanedLocks {
                         .isPresent();
         List<Effect> left =
                 decisions.releaseLock(
-                        current.ownership(), current, uid, answers, memory.desiredStateShown);
+                        current.ownership(), current, uid, reachable, memory.desiredStateShown);
         for (Effect effect : left) {
             await(executor.execute(id, observed, effect, memory));
         }

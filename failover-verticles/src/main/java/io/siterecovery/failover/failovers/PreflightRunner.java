@@ -3,7 +3,7 @@ package io.siterecovery.failover.failovers;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -53,20 +53,20 @@ final class PreflightRunner {
                                 OutageRefusals.explain(
                                         pending,
                                         evaluateNew(pending, stored, observed),
-                                        stored.order(),
+                                        stored.request(),
                                         observed,
                                         deployment));
     }
 
     private Optional<FailoverState> closedEarly(Stored stored, Preflight.Observed observed) {
-        return observer.lockedBy(stored.order())
+        return observer.lockedBy(stored.request())
                 .flatMap(
                         group ->
                                 views.ownership(group)
                                         .flatMap(
                                                 o ->
                                                         Preflight.closedEarly(
-                                                                stored.order(),
+                                                                stored.request(),
                                                                 observed,
                                                                 group,
                                                                 o.ownership())));
@@ -77,35 +77,37 @@ final class PreflightRunner {
      * what is in use at the target of a planned failover, and for the groups on tainted nodes.
      */
     private FailoverState evaluateNew(Pending pending, Stored stored, Preflight.Observed observed) {
-        FailoverRequest order = isTooLate(stored) ? stored.order().asCancelled() : stored.order();
+        FailoverRequest request =
+                isTooLate(stored) ? stored.request().asCancelled() : stored.request();
         Preflight.Observed current = observed;
-        FailoverState next = ifNoGroupIsAffected(pending, order, current);
-        Optional<FailoverPlan> stopping =
-                FailoverStore.planOf(next).filter(plan -> !plan.isEmergency() && !plan.isRetry());
+        FailoverState next = ifNoGroupIsAffected(pending, request, current);
+        Optional<AcceptedFailover> stopping =
+                FailoverStore.planOf(next)
+                        .filter(accepted -> !accepted.isEmergency() && !accepted.isRetry());
         if (stopping.isPresent()) {
             Usage read = usage.read(stopping.get(), stored.fact());
             current = observer.preflight(stored, runtime.now(), read);
-            next = ifNoGroupIsAffected(pending, order, current);
+            next = ifNoGroupIsAffected(pending, request, current);
         }
-        Optional<FailoverPlan> plan = FailoverStore.planOf(next);
-        return plan.isEmpty() || current.taints().isEmpty()
+        Optional<AcceptedFailover> accepted = FailoverStore.planOf(next);
+        return accepted.isEmpty() || current.taints().isEmpty()
                 ? next
                 : decisions.preflight(
                         pending,
-                        order,
+                        request,
                         current.withTaintCheck(
                                 taintRemoval.findAffectedGroups(
-                                        plan.get().group(),
-                                        plan.get().target(),
+                                        accepted.get().group(),
+                                        accepted.get().target(),
                                         current.taints().blocking())));
     }
 
     private FailoverState ifNoGroupIsAffected(
-            Pending pending, FailoverRequest order, Preflight.Observed observed) {
+            Pending pending, FailoverRequest request, Preflight.Observed observed) {
         Optional<Check> unaffected = Optional.of(new Check(observed.now(), AffectedGroups.NONE));
         return decisions.preflight(
                 pending,
-                order,
+                request,
                 observed.taints().isEmpty() ? observed : observed.withTaintCheck(unaffected));
     }
 
@@ -113,7 +115,7 @@ final class PreflightRunner {
         String[] request =
                 stored.fact().meta().annotations().getOrDefault(ApiGroups.ORIGIN, "").split("/", 3);
         return request.length == 3
-                && !stored.order().restored()
+                && !stored.request().restored()
                 && RequestPolicy.isTooLate(
                         stored.fact(),
                         view.get(

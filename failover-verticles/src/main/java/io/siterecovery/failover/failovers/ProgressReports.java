@@ -1,7 +1,7 @@
 package io.siterecovery.failover.failovers;
 
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.BlockingReason;
-import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 record ProgressReports(FailoverObserver observer, String tenant) {
 
     Progress waiting(Stored stored, Preflight.Observed observed) {
-        return Progress.waiting(BlockingReason.of(stored.order(), observed))
-                .discarding(discarded(stored.order(), observed));
+        return Progress.waiting(BlockingReason.of(stored.request(), observed))
+                .discarding(discarded(stored.request(), observed));
     }
 
     /** It is recorded before the repair starts, because DRBD forgets the amount. */
@@ -68,7 +68,7 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                         observed,
                         stored.status().virtualMachines()),
                 group.ownership()
-                        .flatMap(o -> o.ownership().closedBy(state.plan().uid()))
+                        .flatMap(o -> o.ownership().closedBy(state.accepted().uid()))
                         .orElse(null),
                 fenceReason(memory.fence),
                 stays ? null : loss(state, next, group),
@@ -90,19 +90,20 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     }
 
     /** The expected result of a dry run, also of one that is refused. */
-    Progress dryRun(FailoverRequest order, Preflight.Observed observed, FailoverState result) {
-        if (order.isReprotect() || !(observed.subject() instanceof Preflight.Subject.Known known)) {
+    Progress dryRun(FailoverRequest request, Preflight.Observed observed, FailoverState result) {
+        if (request.isReprotect()
+                || !(observed.subject() instanceof Preflight.Subject.Known known)) {
             return Progress.NONE;
         }
         GroupObservation group = observer.group(known.group(), observed.now());
-        return DryRunForecast.of(order, observed, result, group)
+        return DryRunForecast.of(request, observed, result, group)
                 .map(
                         forecast ->
                                 Progress.forecast(
                                         forecast.members(),
                                         forecast.widestPlan()
-                                                .filter(plan -> !plan.isRetry())
-                                                .map(plan -> estimatedLoss(plan, group)),
+                                                .filter(accepted -> !accepted.isRetry())
+                                                .map(accepted -> estimatedLoss(accepted, group)),
                                         forecast.estimate()))
                 .orElse(Progress.NONE);
     }
@@ -110,20 +111,20 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     /**
      * Uses the rule that verification would apply; {@code force: true} alone does not determine it.
      */
-    private static LossEstimate estimatedLoss(FailoverPlan plan, GroupObservation group) {
-        Replication moved = moved(plan, group);
+    private static LossEstimate estimatedLoss(AcceptedFailover accepted, GroupObservation group) {
+        Replication moved = moved(accepted, group);
         Situation situation =
                 new Situation(
                         moved,
-                        plan.source(),
-                        plan.target(),
+                        accepted.source(),
+                        accepted.target(),
                         Optional.empty(),
-                        FailoverObserver.side(plan.source(), group).reachable(),
+                        FailoverObserver.side(accepted.source(), group).reachable(),
                         Optional.empty(),
-                        plan.isConfirmed(),
+                        accepted.isConfirmed(),
                         group.now());
-        Rule rule = plan.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
-        return LossEstimate.of(rule, moved, plan.source(), plan.target(), group.now());
+        Rule rule = accepted.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
+        return LossEstimate.of(rule, moved, accepted.source(), accepted.target(), group.now());
     }
 
     /**
@@ -137,28 +138,30 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                         .filter(o -> o.ownership().owner() instanceof Owner.Moving)
                         .isPresent();
         // Rule P loses no data, so the estimate is also valid after the transfer.
-        if (!(next instanceof Granting(var plan, _, var by, _, _)
-                && (moving || plan.isRecall() || by == Rule.P))) {
+        if (!(next instanceof Granting(var accepted, _, var by, _, _)
+                && (moving || accepted.isRecall() || by == Rule.P))) {
             return null;
         }
-        Replication moved = moved(plan, group);
+        Replication moved = moved(accepted, group);
         return by != Rule.P && hasRunDrbdCommands(state, moved)
-                ? LossEstimate.afterPromotion(by, moved, plan.source(), plan.target(), group.now())
-                : LossEstimate.of(by, moved, plan.source(), plan.target(), group.now());
+                ? LossEstimate.afterPromotion(
+                        by, moved, accepted.source(), accepted.target(), group.now())
+                : LossEstimate.of(by, moved, accepted.source(), accepted.target(), group.now());
     }
 
     /** The id of an action begins with the uid of its Failover. */
     private static boolean hasRunDrbdCommands(Active state, Replication moved) {
         return state instanceof AwaitingOperator
                 || moved.reports().stream()
-                        .filter(report -> report.cluster().equals(state.plan().target()))
+                        .filter(report -> report.cluster().equals(state.accepted().target()))
                         .flatMap(report -> Stream.ofNullable(report.state().lastAction()))
-                        .anyMatch(action -> action.id().startsWith(state.plan().uid()));
+                        .anyMatch(action -> action.id().startsWith(state.accepted().uid()));
     }
 
-    private static Replication moved(FailoverPlan plan, GroupObservation group) {
-        Replication moved = group.replication().without(NotRecovered.names(plan.notRecovered()));
-        return plan.isRecall() ? moved.of(plan.recalled()) : moved;
+    private static Replication moved(AcceptedFailover accepted, GroupObservation group) {
+        Replication moved =
+                group.replication().without(NotRecovered.names(accepted.notRecovered()));
+        return accepted.isRecall() ? moved.of(accepted.recalled()) : moved;
     }
 
     private static @Nullable String fenceReason(Fence fence) {

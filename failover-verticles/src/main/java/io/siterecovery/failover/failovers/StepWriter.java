@@ -52,7 +52,7 @@ final class StepWriter {
     /** Stores the next state, and waits until that is done. */
     void moveTo(Stored stored, FailoverState next, Progress reported, FailoverMemory memory) {
         // A repair is not urgent, and its DRBD actions must name who approved them.
-        boolean needsRequester = next instanceof Finished || stored.order().isReprotect();
+        boolean needsRequester = next instanceof Finished || stored.request().isReprotect();
         Progress progress =
                 reported.of(
                         needsRequester
@@ -76,15 +76,15 @@ final class StepWriter {
                     LOG.atInfo()
                             .addKeyValue("tenant", runtime.tenant())
                             .addKeyValue("group", group)
-                            .addKeyValue("failover", stored.order().name())
-                            .addKeyValue("correlationid", stored.order().uid())
+                            .addKeyValue("failover", stored.request().name())
+                            .addKeyValue("correlationid", stored.request().uid())
                             .addKeyValue("from", from)
                             .addKeyValue("to", to)
                             .addKeyValue("reason", message)
                             .log("failover step");
                     log.step(
                             group,
-                            stored.order().name(),
+                            stored.request().name(),
                             stored.fact(),
                             to,
                             message,
@@ -97,18 +97,18 @@ final class StepWriter {
     /** The group in the failover's plan or, without a plan, the group in its spec. */
     GroupId group(Stored stored, FailoverState next) {
         if (next instanceof Active active) {
-            return active.plan().group();
+            return active.accepted().group();
         }
         if (stored.state() instanceof Active active) {
-            return active.plan().group();
+            return active.accepted().group();
         }
-        String named = stored.order().spec().protectionGroupNamespace();
+        String named = stored.request().spec().protectionGroupNamespace();
         return new GroupId(
-                named == null ? namespace : named, stored.order().spec().protectionGroup());
+                named == null ? namespace : named, stored.request().spec().protectionGroup());
     }
 
     private ObjectRef ref(Stored stored) {
         return new ObjectRef(
-                FactKey.QUORUM, ResourceKind.FAILOVER, namespace, stored.order().name());
+                FactKey.QUORUM, ResourceKind.FAILOVER, namespace, stored.request().name());
     }
 }

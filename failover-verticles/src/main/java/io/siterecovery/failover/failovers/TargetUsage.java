@@ -5,7 +5,7 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.SiteUsage;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.TypedKind;
@@ -33,9 +33,9 @@ final class TargetUsage {
         this.services = services;
     }
 
-    Usage read(FailoverPlan plan, CustomResourceFact failover) {
-        SiteUsage site = new SiteUsage(services.ports(), plan.target());
-        var quotas = site.quotas(List.of(plan.group().namespace()));
+    Usage read(AcceptedFailover accepted, CustomResourceFact failover) {
+        SiteUsage site = new SiteUsage(services.ports(), accepted.target());
+        var quotas = site.quotas(List.of(accepted.group().namespace()));
         Usage pods = hasRoomMade(failover) ? Usage.UNREAD : await(pods(site));
         return pods.withQuotas(await(quotas));
     }

@@ -44,7 +44,7 @@ final class AffinityWrites {
      * @return the VM afterwards; empty if nothing was written
      */
     Future<Optional<GenericKubernetesResource>> write(
-            FactKey key, VirtualMachineFact seen, Map<String, Integer> weights) {
+            FactKey key, VirtualMachineFact observed, Map<String, Integer> weights) {
         KubernetesApi cluster = ports.cluster(key.cluster());
         Optional<VirtualMachineInstanceFact> instance =
                 view.get(
@@ -54,10 +54,10 @@ final class AffinityWrites {
                         key.namespace(),
                         key.name());
         Future<Boolean> harmless =
-                AffinityPolicy.isBetweenRuns(seen, instance)
+                AffinityPolicy.isBetweenRuns(observed, instance)
                         ? Future.succeededFuture(true)
                         : updatesLive(key.cluster());
-        String version = seen.meta().resourceVersion();
+        String version = observed.meta().resourceVersion();
         return harmless.compose(
                         yes ->
                                 yes

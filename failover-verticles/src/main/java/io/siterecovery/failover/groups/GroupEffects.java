@@ -36,18 +36,18 @@ public final class GroupEffects {
     public Future<?> execute(GroupId group, GroupEffect effect) {
         return switch (effect) {
             case GroupEffect.CreateOwnership e -> ownerships.create(group, e.first());
-            case GroupEffect.WriteOwnership e -> ownerships.write(group, e.seen(), e.next());
+            case GroupEffect.WriteOwnership e -> ownerships.write(group, e.observed(), e.next());
             case PatchVm e -> vms.patch(group, e);
             case GroupEffect.UnpinRevisions e -> vms.unpin(group, e);
             case GroupEffect.Fence e ->
                     fences.fence(
                             e.cluster(),
                             group.namespace(),
-                            e.seen(),
+                            e.observed(),
                             e.vms(),
                             e.claim().toString());
             case GroupEffect.Unfence e ->
-                    fences.unfence(e.cluster(), group.namespace(), e.seen(), e.vms());
+                    fences.unfence(e.cluster(), group.namespace(), e.observed(), e.vms());
             case GroupEffect.MakeCopy e -> objects.makeCopy(group, e);
             case GroupEffect.UpdateCopy e -> objects.updateCopy(group, e);
             case GroupEffect.Settle e -> objects.settle(group, e);

@@ -134,27 +134,27 @@ public final class MemberRemovals implements Capability {
             }
             unfinished.put(group, vms);
         }
-        Decision answer = MemberRemoval.decide(departing);
+        Decision decision = MemberRemoval.decide(departing);
         if (observed.definition()
                         .filter(definition -> definition.spec().selector() != null)
                         .isPresent()
                 && lastRemoval.containsKey(group)) {
-            answer = answer.afterGracePeriod(lastRemoval.get(group), observed.now());
+            decision = decision.afterGracePeriod(lastRemoval.get(group), observed.now());
         }
-        if (answer.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
-            return answer.requeueAt();
+        if (decision.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
+            return decision.requeueAt();
         }
         // A sync that began before the removal can still create a copy, which must find its fence.
         if (isSyncing.test(group)
-                && answer.steps().stream().anyMatch(Step.UnfenceLast.class::isInstance)) {
+                && decision.steps().stream().anyMatch(Step.UnfenceLast.class::isInstance)) {
             return Optional.of(runtime.now().plus(BETWEEN_STEPS));
         }
-        Set<Used> inUse = await(effects.inUse(group, answer.steps()));
+        Set<Used> inUse = await(effects.inUse(group, decision.steps()));
         if (!isOwnershipUnchanged(group, observed)) {
             return Optional.empty();
         }
         List<Future<?>> running = new ArrayList<>();
-        for (Step step : answer.steps()) {
+        for (Step step : decision.steps()) {
             LOG.atInfo()
                     .addKeyValue("tenant", runtime.tenant())
                     .addKeyValue("group", group)

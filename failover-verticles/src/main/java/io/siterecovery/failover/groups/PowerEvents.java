@@ -1,7 +1,7 @@
 package io.siterecovery.failover.groups;
 
-import io.siterecovery.failover.adapter.Events;
-import io.siterecovery.failover.adapter.Events.InvolvedObject;
+import io.siterecovery.failover.adapter.KubernetesEvents;
+import io.siterecovery.failover.adapter.KubernetesEvents.InvolvedObject;
 import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.power.PowerNotice;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -14,13 +14,13 @@ import java.time.Instant;
 public final class PowerEvents {
 
     private final Ports ports;
-    private final Events events;
+    private final KubernetesEvents events;
     private final DeferredWork deferred;
 
     public PowerEvents(Ports ports, DeferredWork deferred) {
         this.ports = ports;
         this.deferred = deferred;
-        this.events = new Events(ports);
+        this.events = new KubernetesEvents(ports);
     }
 
     /**
@@ -33,7 +33,7 @@ public final class PowerEvents {
                         ResourceKind.VIRTUAL_MACHINE,
                         group.namespace(),
                         patch.name(),
-                        patch.seen().meta().uid());
+                        patch.observed().meta().uid());
         deferred.run(
                 () ->
                         events.write(

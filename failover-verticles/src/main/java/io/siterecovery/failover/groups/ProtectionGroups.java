@@ -222,7 +222,7 @@ public final class ProtectionGroups implements Capability {
     /** Whether a group gets its first active site, which triggers all other work on a new group. */
     private static boolean assignsFirstSite(GroupEffect effect) {
         return effect instanceof GroupEffect.WriteOwnership write
-                && write.seen().ownership().owner() instanceof Owner.Unclaimed;
+                && write.observed().ownership().owner() instanceof Owner.Unclaimed;
     }
 
     private boolean mayBegin(GroupObservation observed) {
@@ -242,11 +242,11 @@ public final class ProtectionGroups implements Capability {
     private boolean isOwnershipUnchanged(GroupId group, GroupObservation observed) {
         Optional<Ownership> decidedOn = observed.ownership().map(ObservedOwnership::ownership);
         Prefetch before = prefetched.remove(group);
-        Future<Optional<ObservedOwnership>> answer =
+        Future<Optional<ObservedOwnership>> result =
                 before != null && runtime.now().isBefore(before.at().plus(PREFETCH_TTL))
                         ? before.result()
                         : ownerships.read(group);
-        return await(answer).map(ObservedOwnership::ownership).equals(decidedOn);
+        return await(result).map(ObservedOwnership::ownership).equals(decidedOn);
     }
 
     private static boolean stopsActiveSite(List<GroupEffect> wanted, GroupObservation observed) {
@@ -293,7 +293,7 @@ public final class ProtectionGroups implements Capability {
                             "reconcile user edits on "
                                     + s.cluster().map(ClusterId::name).orElse(FactKey.QUORUM)
                                     + ": "
-                                    + s.notes();
+                                    + s.annotations();
                     case GroupEffect.RecordOrigin c ->
                             (c.origin().isEmpty()
                                             ? "promote the copy to original on "

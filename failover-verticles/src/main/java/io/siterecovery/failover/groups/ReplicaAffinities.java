@@ -121,7 +121,7 @@ public final class ReplicaAffinities implements Capability {
             if (views.isInOperation(group) || !runtime.mayActFor(group, views.ownership(group))) {
                 return Optional.empty();
             }
-            write(key(site, group.namespace(), update.name()), update.seen(), update.weights())
+            write(key(site, group.namespace(), update.name()), update.observed(), update.weights())
                     .ifPresent(repeats::add);
         }
         return repeats.stream().min(Instant::compareTo);

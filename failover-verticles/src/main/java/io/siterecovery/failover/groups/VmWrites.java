@@ -46,7 +46,7 @@ final class VmWrites {
 
     Future<?> patch(GroupId group, PatchVm e) {
         Future<?> written;
-        if (e.halts() && e.seen().hasPendingStart()) {
+        if (e.halts() && e.observed().hasPendingStart()) {
             written = cancelStartAndHalt(group, e);
         } else if (e.power() == Power.START && !e.switchedBack().isEmpty()) {
             written = startAgain(group, e);
@@ -58,9 +58,9 @@ final class VmWrites {
 
     Future<?> unpin(GroupId group, GroupEffect.UnpinRevisions e) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        patch.putObject("metadata").put("resourceVersion", e.seen().meta().resourceVersion());
+        patch.putObject("metadata").put("resourceVersion", e.observed().meta().resourceVersion());
         e.fields().forEach(field -> patch.withObject("/spec/" + field).putNull("revisionName"));
-        return write(e.cluster(), group, e.name(), e.seen(), patch);
+        return write(e.cluster(), group, e.name(), e.observed(), patch);
     }
 
     /**
@@ -69,9 +69,9 @@ final class VmWrites {
      */
     private Future<?> cancelStartAndHalt(GroupId group, PatchVm e) {
         Future<VirtualMachineFact> recorded =
-                PowerSwitch.runsByRequestOnly(e.seen())
-                        ? patchVm(group, with(e, e.seen(), Power.KEPT_ON), Optional.empty())
-                        : Future.succeededFuture(e.seen());
+                PowerSwitch.runsByRequestOnly(e.observed())
+                        ? patchVm(group, with(e, e.observed(), Power.KEPT_ON), Optional.empty())
+                        : Future.succeededFuture(e.observed());
         return recorded.compose(
                         vm ->
                                 StartRequests.cancel(
@@ -127,7 +127,7 @@ final class VmWrites {
                                 e.cluster().name(),
                                 group.namespace(),
                                 e.name(),
-                                e.seen().meta().uid(),
+                                e.observed().meta().uid(),
                                 e.claim().toString()),
                         fallback);
     }
@@ -180,9 +180,9 @@ final class VmWrites {
     private Future<Void> recordMigration(GroupId group, PatchVm e, String migration) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
-        metadata.put("resourceVersion", e.seen().meta().resourceVersion());
+        metadata.put("resourceVersion", e.observed().meta().resourceVersion());
         metadata.putObject("annotations").put(ApiGroups.MIGRATED_BY, migration);
-        return write(e.cluster(), group, e.name(), e.seen(), patch)
+        return write(e.cluster(), group, e.name(), e.observed(), patch)
                 .compose(
                         _ ->
                                 Future.failedFuture(
@@ -213,7 +213,7 @@ final class VmWrites {
 
     private Future<VirtualMachineFact> patchVm(
             GroupId group, PatchVm e, Optional<ArrayNode> tolerations) {
-        VirtualMachineFact observed = e.seen();
+        VirtualMachineFact observed = e.observed();
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
         metadata.put("resourceVersion", observed.meta().resourceVersion());

@@ -105,7 +105,7 @@ public final class StartGuards implements Capability {
     }
 
     private Future<Void> afterNextPass(ClusterId site, GroupId group) {
-        note(group);
+        track(group);
         Promise<Void> pass = nextPass.computeIfAbsent(site, _ -> Promise.promise());
         queue.enqueue(site);
         return pass.future();
@@ -116,7 +116,7 @@ public final class StartGuards implements Capability {
         isStale |= batch.everything();
         boolean redefined = batch.everything();
         for (GroupId group : batch.redefined()) {
-            redefined |= note(group);
+            redefined |= track(group);
         }
         for (ClusterId site : sites.keySet()) {
             if (redefined || batch.groups().stream().anyMatch(group -> isAwaited(site, group))) {
@@ -131,7 +131,7 @@ public final class StartGuards implements Capability {
     }
 
     /** Updates the VMs of a group, and returns whether they have changed. */
-    private boolean note(GroupId group) {
+    private boolean track(GroupId group) {
         Set<String> vms = views.guardedVms(group);
         // A group without VMs may be gone, which only the whole list shows.
         isStale |= vms.isEmpty();
@@ -208,7 +208,7 @@ public final class StartGuards implements Capability {
     private void rebuildIfStale() {
         if (isStale) {
             groups.clear();
-            views.groups().forEach(this::note);
+            views.groups().forEach(this::track);
             isStale = false;
         }
     }

@@ -181,11 +181,11 @@ public final class TenantMetrics {
     }
 
     private void group(FactKey key, @Nullable ClusterFact fact) {
-        Key place = new Key(key.cluster(), key.namespace(), key.name());
+        Key nodeKey = new Key(key.cluster(), key.namespace(), key.name());
         if (fact instanceof CustomResourceFact group) {
-            groups.put(place, groupMetrics(key, group.status()));
+            groups.put(nodeKey, groupMetrics(key, group.status()));
         } else {
-            groups.remove(place);
+            groups.remove(nodeKey);
         }
         version.incrementAndGet();
     }

@@ -14,9 +14,9 @@ import io.siterecovery.failover.core.plan.HookChecks;
 import io.siterecovery.failover.core.plan.HookJob;
 import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.HookTraffic;
-import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceKind;
@@ -102,7 +102,7 @@ final class HookJobs {
     }
 
     private Future<Optional<String>> blocked(Hook hook, ClusterId site) {
-        ObjectName name = Hook.object(hook.step());
+        SiteObjectName name = Hook.object(hook.step());
         Future<Optional<JsonNode>> vm =
                 hook.step().probe() == null
                         ? Future.succeededFuture(Optional.empty())
@@ -128,7 +128,7 @@ final class HookJobs {
 
     /** The CronJob or Secret of a hook. Fails as invalid if the plan may not use it. */
     private Future<JsonNode> consenting(String plan, RecoveryPlanSpec.Step hook, ClusterId site) {
-        ObjectName name = Hook.object(hook);
+        SiteObjectName name = Hook.object(hook);
         ResourceKind kind = hook.job() != null ? ResourceKind.CRON_JOB : ResourceKind.SECRET;
         if (!tenant.ownsNamespace(name.namespace())) {
             return refuse(
@@ -213,12 +213,12 @@ final class HookJobs {
         if (objection.isPresent()) {
             return refuse(objection.get());
         }
-        ObjectName vm = Hook.object(start.hook());
+        SiteObjectName vm = Hook.object(start.hook());
         String name = run.isTest() ? run.copyNames(vm.namespace()).of(vm.name()) : vm.name();
         return cluster(start.site())
                 .list(
                         ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                        ObjectName.parse(start.job()).namespace(),
+                        SiteObjectName.parse(start.job()).namespace(),
                         null)
                 .map(
                         all ->
@@ -252,7 +252,7 @@ final class HookJobs {
     }
 
     Future<?> stop(RunEffect.StopHook stop) {
-        ObjectName job = ObjectName.parse(stop.job());
+        SiteObjectName job = SiteObjectName.parse(stop.job());
         return cluster(stop.site())
                 .patch(
                         ResourceKind.JOB,
@@ -269,7 +269,7 @@ final class HookJobs {
         run.runningHooks()
                 .forEach(
                         (job, site) -> {
-                            ObjectName name = ObjectName.parse(job);
+                            SiteObjectName name = SiteObjectName.parse(job);
                             // An emergency run may name any namespace. Its hook is refused when it
                             // starts.
                             if (!tenant.ownsNamespace(name.namespace())
@@ -283,7 +283,7 @@ final class HookJobs {
         return jobs;
     }
 
-    private static Optional<HookState> read(KubernetesApi cluster, ObjectName name) {
+    private static Optional<HookState> read(KubernetesApi cluster, SiteObjectName name) {
         try {
             var job = await(cluster.get(ResourceKind.JOB, name.namespace(), name.name()));
             if (job.isEmpty()) {

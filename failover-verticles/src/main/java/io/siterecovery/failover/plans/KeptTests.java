@@ -2,7 +2,7 @@ package io.siterecovery.failover.plans;
 
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.view.facts.TypedResource;
@@ -18,21 +18,21 @@ import java.util.Objects;
 final class KeptTests {
 
     /** By {@code <namespace>/<name>} of the group, each as "namespace N on CLUSTER". */
-    static Map<String, List<String>> places(DeploymentServices services) {
+    static Map<String, List<String>> locations(DeploymentServices services) {
 
-        Map<String, List<String>> places = new HashMap<>();
+        Map<String, List<String>> locations = new HashMap<>();
         for (var test : services.store(TypedKind.TEST_FAILOVER).cachedEverywhere()) {
             if (test.readableStatus().filter(KeptTests::hasCopies).isPresent()) {
                 String group = Objects.requireNonNullElse(test.status().group(), "");
                 // An object in one namespace must not speak for a group in another.
                 if (test.ref().cluster().equals(FactKey.QUORUM)
                         || group.startsWith(test.ref().namespace() + "/")) {
-                    places.computeIfAbsent(group, _ -> new ArrayList<>()).add(location(test));
+                    locations.computeIfAbsent(group, _ -> new ArrayList<>()).add(location(test));
                 }
             }
         }
-        places.values().forEach(list -> list.sort(null));
-        return places;
+        locations.values().forEach(list -> list.sort(null));
+        return locations;
     }
 
     private static boolean hasCopies(TestFailoverStatus status) {
@@ -45,7 +45,7 @@ final class KeptTests {
         String namespace =
                 test.readableSpec()
                         .map(TestFailoverSpec::testNamespace)
-                        .orElse(CopyNames.DEFAULT_NAMESPACE);
+                        .orElse(CloneNames.DEFAULT_NAMESPACE);
         return "namespace %s on %s".formatted(namespace, test.status().cluster());
     }
 

@@ -129,7 +129,8 @@ public final class RecoveryPlans implements Capability {
     private List<String> warnings(
             TypedResource<?, ?> plan, RecoveryPlanSpec spec, Inventory inventory) {
         return Stream.concat(
-                        KeptTestWarnings.of(spec, inventory, KeptTests.places(services)).stream(),
+                        KeptTestWarnings.of(spec, inventory, KeptTests.locations(services))
+                                .stream(),
                         hooks.warnings(plan).stream())
                 .limit(RecoveryRunStatus.MAX_WARNINGS)
                 .toList();

@@ -154,14 +154,15 @@ public final class RecoveryRuns implements Capability {
         if (!runtime.isActive()) {
             return Optional.empty();
         }
-        List<Answer> answers = answers(name);
+        List<Answer> answers = decisionsFor(name);
         // A decision must not be ignored because the view does not show its step waiting yet.
         var resource = answers.isEmpty() ? runs.cached(name) : runs.read(name);
         Optional<Run> run = resource.map(Runs::of);
         if (run.isPresent() && run.get().hasStarted() && !run.get().hasEnded()) {
             return advance(run.get(), resource.orElseThrow(), answers);
         }
-        answers.forEach(answer -> answer(answer, Answers.withoutOpenRun(answer, run)));
+        answers.forEach(
+                decision -> recordDecision(decision, Answers.withoutOpenRun(decision, run)));
         if (run.isPresent() && run.get().hasEnded()) {
             effects.remove(run.get().meta().uid());
             if (run.get().awaitsRelease() && !resource.orElseThrow().hasFinalizer()) {
@@ -247,11 +248,11 @@ public final class RecoveryRuns implements Capability {
         if (runtime.isActive()) {
             outcomes.execute(run, decision.effects());
             answers.forEach(
-                    answer ->
-                            answer(
-                                    answer,
+                    userDecision ->
+                            recordDecision(
+                                    userDecision,
                                     Objects.requireNonNull(
-                                            decision.answered().get(answer.name()))));
+                                            decision.decisionStatuses().get(userDecision.name()))));
         }
         return run.with(decision.next()).runningHooks().isEmpty()
                 ? observer.nextInventory(now).or(() -> Optional.of(now.plus(Attendance.INTERVAL)))
@@ -313,7 +314,7 @@ public final class RecoveryRuns implements Capability {
                                 }));
     }
 
-    private List<Answer> answers(String run) {
+    private List<Answer> decisionsFor(String run) {
         return decisions.cached().stream()
                 .filter(decision -> awaitedRun(decision).filter(run::equals).isPresent())
                 .sorted(Comparator.comparing(decision -> decision.meta().createdAt()))
@@ -327,12 +328,12 @@ public final class RecoveryRuns implements Capability {
                 .toList();
     }
 
-    private void answer(Answer answer, RecoveryDecisionStatus status) {
+    private void recordDecision(Answer userDecision, RecoveryDecisionStatus status) {
         decisions
-                .cached(answer.name())
+                .cached(userDecision.name())
                 .filter(
                         decision ->
-                                decision.meta().uid().equals(answer.uid())
+                                decision.meta().uid().equals(userDecision.uid())
                                         && !RequestPolicy.hasEnded(decision.fact()))
                 .ifPresent(decision -> decisions.writeStatus(decision, status));
     }

@@ -138,7 +138,7 @@ final class RunObserver {
                         .flatMap(definition -> definition.spec().virtualMachines().stream())
                         .map(ProtectionGroupSpec.Member::name)
                         .toList(),
-                KeptTests.places(services).getOrDefault(group.toString(), List.of()));
+                KeptTests.locations(services).getOrDefault(group.toString(), List.of()));
     }
 
     static boolean isUnreachable(DeploymentServices services, ClusterId site) {

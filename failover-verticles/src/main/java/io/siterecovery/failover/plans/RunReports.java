@@ -6,7 +6,7 @@ import io.siterecovery.events.Topics;
 import io.siterecovery.events.operation.RecoveryRunDecided;
 import io.siterecovery.events.operation.RecoveryRunEnded;
 import io.siterecovery.events.operation.RecoveryRunStep;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.KubernetesEvents;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -34,11 +34,11 @@ final class RunReports {
     private static final Logger LOG = LoggerFactory.getLogger(RunReports.class);
 
     private final Ports ports;
-    private final Events events;
+    private final KubernetesEvents events;
 
     RunReports(Ports ports) {
         this.ports = ports;
-        this.events = new Events(ports);
+        this.events = new KubernetesEvents(ports);
     }
 
     void changed(Run before, Run run, Instant now) {
@@ -181,8 +181,8 @@ final class RunReports {
                                         .log("failed to publish recovery run event"));
     }
 
-    private Events.InvolvedObject involved(Run run) {
-        return new Events.InvolvedObject(
+    private KubernetesEvents.InvolvedObject involved(Run run) {
+        return new KubernetesEvents.InvolvedObject(
                 ResourceKind.RECOVERY_RUN,
                 ports.tenant().namespace(),
                 run.name(),

@@ -12,7 +12,7 @@ import io.siterecovery.failover.core.plan.Inventory;
 import io.siterecovery.failover.core.plan.PlanResolver;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TypedKind;
@@ -130,7 +130,7 @@ public final class ScheduledRuns implements Capability {
         @Override
         public String prefix() {
             String name = plan.name();
-            return name.length() <= MAX_PREFIX ? name + "-test" : new CopyNames("-test").of(name);
+            return name.length() <= MAX_PREFIX ? name + "-test" : new CloneNames("-test").of(name);
         }
 
         @Override

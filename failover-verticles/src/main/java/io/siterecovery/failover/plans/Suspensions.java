@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
@@ -47,7 +47,7 @@ final class Suspensions {
     }
 
     /** The VMs of the namespaces that may be suspended. */
-    Set<ObjectName> offered(List<String> namespaces) {
+    Set<SiteObjectName> offered(List<String> namespaces) {
         return list(namespaces, ApiGroups.SUSPENDABLE + "=true")
                 .filter(this::isOffered)
                 .map(Suspensions::name)
@@ -55,10 +55,10 @@ final class Suspensions {
     }
 
     private boolean isOffered(JsonNode vm) {
-        ObjectName name = name(vm);
+        SiteObjectName name = name(vm);
         return vm.at("/metadata/labels").path(ApiGroups.SUSPENDABLE).asText().equals("true")
                 && services.views().memberOf(name.namespace(), name.name()).isEmpty()
-                && note(vm).isEmpty()
+                && annotation(vm).isEmpty()
                 && RESTORABLE.contains(strategy(vm));
     }
 
@@ -72,7 +72,8 @@ final class Suspensions {
                                 ObjectNode patch = patch(vm, mark + strategy(vm));
                                 setStrategy(patch, vm, HALTED);
                                 write(vm, patch, problems);
-                            } else if (!note(vm).startsWith(mark) && !strategy(vm).equals(HALTED)) {
+                            } else if (!annotation(vm).startsWith(mark)
+                                    && !strategy(vm).equals(HALTED)) {
                                 problems.add(
                                         "VM %s may no longer be suspended".formatted(name(vm)));
                             }
@@ -93,11 +94,11 @@ final class Suspensions {
      */
     private List<String> resume(Stream<JsonNode> vms) {
         List<String> problems = new ArrayList<>();
-        vms.filter(vm -> note(vm).startsWith(mark))
+        vms.filter(vm -> annotation(vm).startsWith(mark))
                 .forEach(
                         vm -> {
                             ObjectNode patch = patch(vm, null);
-                            String former = note(vm).substring(mark.length());
+                            String former = annotation(vm).substring(mark.length());
                             if (strategy(vm).equals(HALTED)
                                     && RESTORABLE.contains(former)
                                     && services.views()
@@ -110,12 +111,12 @@ final class Suspensions {
         return problems;
     }
 
-    private static ObjectNode patch(JsonNode vm, @Nullable String note) {
+    private static ObjectNode patch(JsonNode vm, @Nullable String annotation) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.putObject("metadata")
                 .put("resourceVersion", vm.at("/metadata/resourceVersion").asText())
                 .putObject("annotations")
-                .put(ApiGroups.SUSPENDED, note);
+                .put(ApiGroups.SUSPENDED, annotation);
         return patch;
     }
 
@@ -130,7 +131,7 @@ final class Suspensions {
     }
 
     private void write(JsonNode vm, ObjectNode patch, List<String> problems) {
-        ObjectName name = name(vm);
+        SiteObjectName name = name(vm);
         if (!services.runtime().isActive()) {
             throw new KubernetesFailure(Reason.CONFLICT, 0, "another instance runs the deployment");
         }
@@ -148,7 +149,7 @@ final class Suspensions {
 
     private Stream<JsonNode> read(List<String> vms) {
         return vms.stream()
-                .map(ObjectName::parse)
+                .map(SiteObjectName::parse)
                 .filter(vm -> services.tenant().ownsNamespace(vm.namespace()))
                 .flatMap(
                         vm ->
@@ -181,12 +182,12 @@ final class Suspensions {
                 : running.asBoolean() ? RUNNING : HALTED;
     }
 
-    private static String note(JsonNode vm) {
+    private static String annotation(JsonNode vm) {
         return vm.at("/metadata/annotations").path(ApiGroups.SUSPENDED).asText();
     }
 
-    private static ObjectName name(JsonNode vm) {
-        return new ObjectName(
+    private static SiteObjectName name(JsonNode vm) {
+        return new SiteObjectName(
                 vm.at("/metadata/namespace").asText(), vm.at("/metadata/name").asText());
     }
 }

@@ -8,9 +8,9 @@ import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.platform.KubernetesFailure;
 import java.util.List;
@@ -30,7 +30,7 @@ record TargetRoom(DeploymentServices services, Run run) {
                     usage.withSuspendable(
                             new Suspensions(services, run, run.target())
                                     .offered(allowed.namespaces()).stream()
-                                            .map(ObjectName::toString)
+                                            .map(SiteObjectName::toString)
                                             .toList()));
         } catch (KubernetesFailure failure) {
             // Any of the pods might have made room.

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestIsolation;
@@ -46,7 +46,7 @@ final class TestServices {
     /** Returns what the network lacks. */
     List<String> copy(List<String> namespaces) {
         try {
-            Map<ObjectName, ObjectNode> wanted = list(run.target(), namespaces);
+            Map<SiteObjectName, ObjectNode> wanted = list(run.target(), namespaces);
             List<String> omissions = new ArrayList<>(missingAtTarget(namespaces, wanted.keySet()));
             if (wanted.size() > MAX_SERVICES) {
                 omissions.add(
@@ -58,7 +58,7 @@ final class TestServices {
                     .limit(MAX_SERVICES)
                     .forEach(
                             service -> {
-                                ObjectName name = service.getKey();
+                                SiteObjectName name = service.getKey();
                                 addresses.put(
                                         name.name() + "." + name.namespace(),
                                         create(
@@ -79,14 +79,14 @@ final class TestServices {
         }
     }
 
-    private List<String> missingAtTarget(List<String> namespaces, Set<ObjectName> present) {
+    private List<String> missingAtTarget(List<String> namespaces, Set<SiteObjectName> present) {
         if (!services.views().known(run.source())) {
             return List.of();
         }
         List<String> missing =
                 list(run.source(), namespaces).keySet().stream()
                         .filter(name -> !present.contains(name))
-                        .map(ObjectName::toString)
+                        .map(SiteObjectName::toString)
                         .toList();
         return missing.isEmpty()
                 ? List.of()
@@ -95,8 +95,8 @@ final class TestServices {
                                 .formatted(run.target(), String.join(", ", missing)));
     }
 
-    private Map<ObjectName, ObjectNode> list(ClusterId site, List<String> namespaces) {
-        Map<ObjectName, ObjectNode> specs = new LinkedHashMap<>();
+    private Map<SiteObjectName, ObjectNode> list(ClusterId site, List<String> namespaces) {
+        Map<SiteObjectName, ObjectNode> specs = new LinkedHashMap<>();
         for (String namespace : namespaces) {
             for (var service :
                     await(
@@ -107,7 +107,7 @@ final class TestServices {
                         .ifPresent(
                                 spec ->
                                         specs.put(
-                                                new ObjectName(
+                                                new SiteObjectName(
                                                         namespace, service.getMetadata().getName()),
                                                 spec));
             }

@@ -67,7 +67,7 @@ final class EligibilityFacts {
         return new Site(tenant.siteOf(site.name()).orElse(site.name()), site.replicationEndpoint());
     }
 
-    Eligibility.Result validate(Request request, List<Request> all) {
+    Eligibility.Result validate(ObservedRequest request, List<ObservedRequest> all) {
         if (request.hasLostItsStatus()) {
             String fault =
                     "this request was restored from a backup without its status, so VM %s may already be protected. If its disks are not replicated, create a new ProtectionRequest"
@@ -86,7 +86,7 @@ final class EligibilityFacts {
                 .orElseGet(() -> Eligibility.of(subject(request), policies()));
     }
 
-    private Subject subject(Request request) {
+    private Subject subject(ObservedRequest request) {
         String namespace = request.spec().vmNamespace();
         Optional<String> source = tenant.siteOf(request.spec().sourceCluster());
         String target =
@@ -128,7 +128,7 @@ final class EligibilityFacts {
                 view.list(target, ResourceKind.STORAGE_CLASS, "").keySet());
     }
 
-    private Optional<Eligibility.Pvc> pvc(String cluster, Request request, String name) {
+    private Optional<Eligibility.Pvc> pvc(String cluster, ObservedRequest request, String name) {
         String namespace = request.spec().vmNamespace();
         KubernetesApi api = ports.cluster(cluster);
         return await(api.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, name))
@@ -153,7 +153,7 @@ final class EligibilityFacts {
     }
 
     /** Another VM that writes to the disk. A VM that is off does not count. */
-    private Optional<String> otherUser(String cluster, Request request, String pvc) {
+    private Optional<String> otherUser(String cluster, ObservedRequest request, String pvc) {
         String namespace = request.spec().vmNamespace();
         return view.users(cluster, namespace, pvc).stream()
                 .filter(vm -> !vm.equals(request.spec().vmName()))
@@ -169,7 +169,7 @@ final class EligibilityFacts {
                 .findFirst();
     }
 
-    private static Optional<String> groupConflict(Request request, Optional<JsonNode> vm) {
+    private static Optional<String> groupConflict(ObservedRequest request, Optional<JsonNode> vm) {
         return vm.map(v -> v.at("/metadata/annotations").path(ApiGroups.CLAIM).asText())
                 .flatMap(FencingToken::parse)
                 .map(

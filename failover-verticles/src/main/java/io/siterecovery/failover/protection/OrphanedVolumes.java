@@ -47,7 +47,7 @@ record OrphanedVolumes(Ports ports, TenantView view, RequestList requests, Volum
                 && (spec.has("sourcePVC") || spec.path("role").asText().equals("Secondary"));
     }
 
-    private static boolean isWanted(List<Request> all, String namespace, String name) {
+    private static boolean isWanted(List<ObservedRequest> all, String namespace, String name) {
         return all.stream()
                 .filter(request -> request.spec().vmNamespace().equals(namespace))
                 .flatMap(request -> ProtectionObserver.disks(request).stream())

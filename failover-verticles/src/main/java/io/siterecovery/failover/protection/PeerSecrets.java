@@ -46,7 +46,7 @@ final class PeerSecrets {
      *
      * @return why the two clusters cannot have the same secret
      */
-    Optional<String> share(Request request, String volume) {
+    Optional<String> share(ObservedRequest request, String volume) {
         String namespace = request.spec().vmNamespace();
         String name = VolumeSpecs.secretName(volume);
         Optional<String> shared = Optional.empty();

@@ -83,13 +83,13 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
             }
         } else if (OFF.equals(fact.meta().annotations().get(ApiGroups.POWER))) {
             ObjectNode annotations = patch.withObject("/metadata/annotations");
-            String noted = savedStrategy();
-            if (noted != null && RunStrategy.starts(noted)) {
+            String recorded = savedStrategy();
+            if (recorded != null && RunStrategy.starts(recorded)) {
                 // Restoring its own strategy would make KubeVirt start it.
                 return patch;
             }
-            if (noted != null) {
-                patch.withObject("/spec").put("runStrategy", noted);
+            if (recorded != null) {
+                patch.withObject("/spec").put("runStrategy", recorded);
                 annotations.putNull(ApiGroups.RUN_STRATEGY);
             }
             annotations.putNull(ApiGroups.POWER);

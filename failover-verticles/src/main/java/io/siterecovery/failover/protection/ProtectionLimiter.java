@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  *
  * @param isStarting whether a request's VM has its new disks but is not running yet
  */
-record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, Instant now) {
+record ProtectionLimiter(
+        List<ObservedRequest> requests, Predicate<ObservedRequest> isStarting, Instant now) {
 
     private static final int MAX_COPIES = 4;
     private static final Duration MAX_START = Duration.ofMinutes(10);
@@ -30,8 +31,8 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
         return next.equals("StoppingVM") && !DOWN.contains(before);
     }
 
-    Optional<String> copyWaits(Request own) {
-        List<Request> before =
+    Optional<String> copyWaits(ObservedRequest own) {
+        List<ObservedRequest> before =
                 older(own).stream().filter(r -> COPYING.contains(r.phase())).toList();
         return before.size() < MAX_COPIES
                 ? Optional.empty()
@@ -44,7 +45,7 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
      * The reason why a VM must not be stopped yet. Each cluster restarts one VM at a time: if VMs
      * do not start on their new disks, only one is down.
      */
-    Optional<String> restartWaits(Request own) {
+    Optional<String> restartWaits(ObservedRequest own) {
         return requests.stream()
                 .filter(r -> !r.name().equals(own.name()) && isNear(r, own))
                 .filter(r -> isDown(r) || isBefore(r, own))
@@ -52,12 +53,12 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
                 .map(r -> "waiting for request " + r.name() + " to restart its VM first");
     }
 
-    private static boolean isNear(Request other, Request own) {
+    private static boolean isNear(ObservedRequest other, ObservedRequest own) {
         String cluster = other.status().cluster();
         return cluster == null || Objects.equals(cluster, own.status().cluster());
     }
 
-    private boolean isDown(Request request) {
+    private boolean isDown(ObservedRequest request) {
         return DOWN.contains(request.step()) || (isStarted(request) && isStarting.test(request));
     }
 
@@ -65,7 +66,7 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
      * Whether the VM was started recently. A deleted request may wait days for a lost cluster; if
      * its VM is not running then, the cause lies elsewhere.
      */
-    private boolean isStarted(Request request) {
+    private boolean isStarted(ObservedRequest request) {
         Instant since = request.status().since();
         return request.step().equals("StartingVM")
                 || (request.step().equals("Removing")
@@ -73,16 +74,16 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
                         && now.isBefore(since.plus(MAX_START)));
     }
 
-    private static boolean isBefore(Request other, Request own) {
+    private static boolean isBefore(ObservedRequest other, ObservedRequest own) {
         return !own.deleting()
                 && !other.deleting()
                 && other.phase().equals("ReadyToActivate")
-                && Request.BY_AGE.compare(other, own) < 0;
+                && ObservedRequest.BY_AGE.compare(other, own) < 0;
     }
 
-    private List<Request> older(Request own) {
+    private List<ObservedRequest> older(ObservedRequest own) {
         return requests.stream()
-                .filter(r -> !r.deleting() && Request.BY_AGE.compare(r, own) < 0)
+                .filter(r -> !r.deleting() && ObservedRequest.BY_AGE.compare(r, own) < 0)
                 .toList();
     }
 }

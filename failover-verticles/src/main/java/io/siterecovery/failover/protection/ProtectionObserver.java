@@ -54,12 +54,12 @@ final class ProtectionObserver {
         this.views = views;
     }
 
-    static List<Disk> disks(Request request) {
+    static List<Disk> disks(ObservedRequest request) {
         return Objects.requireNonNullElse(request.status().disks(), List.of());
     }
 
     /** The cluster on which the VM runs. */
-    String here(Request request) {
+    String here(ObservedRequest request) {
         return Objects.requireNonNullElseGet(
                 request.status().cluster(),
                 () ->
@@ -68,7 +68,7 @@ final class ProtectionObserver {
                                 .orElse(ports.tenant().primary()));
     }
 
-    String there(Request request) {
+    String there(ObservedRequest request) {
         return other(here(request));
     }
 
@@ -78,7 +78,7 @@ final class ProtectionObserver {
                 : ports.tenant().primary();
     }
 
-    List<Volume> volumes(Request request) {
+    List<Volume> volumes(ObservedRequest request) {
         return disks(request).stream()
                 .map(
                         disk ->
@@ -89,8 +89,8 @@ final class ProtectionObserver {
                 .toList();
     }
 
-    private Replica replica(String cluster, Request request, Disk disk) {
-        boolean answers =
+    private Replica replica(String cluster, ObservedRequest request, Disk disk) {
+        boolean reachable =
                 view.reachability(cluster).filter(ReachabilityFact::reachable).isPresent();
         var volume = volume(cluster, request, disk.volume());
         try {
@@ -98,14 +98,14 @@ final class ProtectionObserver {
                     volume.map(TypedResource::status).orElse(DrbdVolumeStatus.NONE);
             return new Replica(
                     cluster,
-                    answers,
+                    reachable,
                     volume.map(TypedResource::spec),
                     status,
                     volume.filter(v -> isSettled(v.fact(), status)).isPresent(),
                     volume.map(v -> v.meta().resourceVersion()).orElse(""));
         } catch (MalformedResource unreadable) {
             return new Replica(
-                    cluster, answers, Optional.empty(), DrbdVolumeStatus.NONE, false, "");
+                    cluster, reachable, Optional.empty(), DrbdVolumeStatus.NONE, false, "");
         }
     }
 
@@ -116,13 +116,13 @@ final class ProtectionObserver {
 
     /** A DRBDVolume of the request; empty also if another request has created it. */
     Optional<TypedResource<DrbdVolumeSpec, DrbdVolumeStatus>> volume(
-            String cluster, Request request, String name) {
+            String cluster, ObservedRequest request, String name) {
         return view.resource(TypedKind.DRBD_VOLUME, cluster, request.spec().vmNamespace(), name)
                 .filter(found -> !isOfAnother(found.fact(), request));
     }
 
     /** A request that was restored from a backup has a new uid, and keeps its DRBDVolumes. */
-    private boolean isOfAnother(CustomResourceFact volume, Request request) {
+    private boolean isOfAnother(CustomResourceFact volume, ObservedRequest request) {
         String origin = volume.meta().annotations().get(ApiGroups.ORIGIN_UID);
         if (origin == null) {
             return true; // A user created it.
@@ -133,7 +133,7 @@ final class ProtectionObserver {
                                 .anyMatch(other -> other.meta().uid().equals(origin));
     }
 
-    Optional<String> group(Request request) {
+    Optional<String> group(ObservedRequest request) {
         return views.memberOf(request.spec().vmNamespace(), request.spec().vmName())
                 .map(GroupId::toString);
     }
@@ -141,7 +141,7 @@ final class ProtectionObserver {
     /**
      * The VM from the view. This is sufficient unless a decision depends on the VM being stopped.
      */
-    Machine cachedMachine(Request request, List<Volume> volumes) {
+    Machine cachedMachine(ObservedRequest request, List<Volume> volumes) {
         String here = here(request);
         Optional<ReachabilityFact> api =
                 view.reachability(here).filter(ReachabilityFact::reachable);
@@ -166,7 +166,7 @@ final class ProtectionObserver {
     }
 
     /** Whether the VM has its new disks but is not running yet. */
-    boolean isStarting(Request request) {
+    boolean isStarting(ObservedRequest request) {
         // The view may still show it as halted if the watch lags.
         return fact(here(request), request)
                 .filter(vm -> !runs(here(request), request) && ProtectedVm.shouldRun(vm, false))
@@ -177,7 +177,7 @@ final class ProtectionObserver {
      * The other cluster, if the VM's group has failed over to it. After an emergency failover, the
      * unreachable cluster may still show the VM as running.
      */
-    Optional<String> elsewhere(Request request) {
+    Optional<String> elsewhere(ObservedRequest request) {
         String there = there(request);
         boolean moved =
                 runs(there, request)
@@ -185,7 +185,7 @@ final class ProtectionObserver {
         return moved ? Optional.of(there) : Optional.empty();
     }
 
-    private boolean isActiveSite(String cluster, Request request) {
+    private boolean isActiveSite(String cluster, ObservedRequest request) {
         return views.memberOf(request.spec().vmNamespace(), request.spec().vmName())
                 .flatMap(views::ownership)
                 .filter(o -> o.ownership().owner().isAt(new ClusterId(cluster)))
@@ -193,7 +193,7 @@ final class ProtectionObserver {
     }
 
     /** The request's unreachable cluster, or both while the view does not know which it is. */
-    String unreachableCluster(Request request) {
+    String unreachableCluster(ObservedRequest request) {
         return Stream.of(here(request), there(request))
                 .filter(
                         cluster ->
@@ -204,7 +204,7 @@ final class ProtectionObserver {
                 .orElse(here(request) + " or " + there(request));
     }
 
-    private Optional<VirtualMachineFact> fact(String cluster, Request request) {
+    private Optional<VirtualMachineFact> fact(String cluster, ObservedRequest request) {
         return view.get(
                 VirtualMachineFact.class,
                 cluster,
@@ -213,7 +213,7 @@ final class ProtectionObserver {
                 request.spec().vmName());
     }
 
-    private boolean runs(String cluster, Request request) {
+    private boolean runs(String cluster, ObservedRequest request) {
         return view.get(
                         VirtualMachineInstanceFact.class,
                         cluster,
@@ -225,7 +225,7 @@ final class ProtectionObserver {
     }
 
     /** Reads the VM from the API server; empty if it does not exist. */
-    Optional<ProtectedVm> read(Request request) {
+    Optional<ProtectedVm> read(ObservedRequest request) {
         String here = here(request);
         return await(
                         ports.cluster(here)
@@ -241,7 +241,7 @@ final class ProtectionObserver {
                                         runs(here, request)));
     }
 
-    Machine machine(Request request, List<Volume> volumes, ProtectedVm vm) {
+    Machine machine(ObservedRequest request, List<Volume> volumes, ProtectedVm vm) {
         Use use = use(vm.pvcs(), volumes);
         return new Machine.Seen(
                 use,
@@ -256,7 +256,7 @@ final class ProtectionObserver {
                 elsewhere(request));
     }
 
-    private boolean bypassesDrbd(Request request, Use use, List<Volume> volumes) {
+    private boolean bypassesDrbd(ObservedRequest request, Use use, List<Volume> volumes) {
         return use != Use.FRONTEND
                 && !request.deleting()
                 && !request.step().equals("Bypassed")
@@ -266,7 +266,7 @@ final class ProtectionObserver {
                         all(volumes, v -> v.here().spec().map(DrbdVolumeSpec::backingPVC)));
     }
 
-    private boolean keepsFrontends(Request request, Use use, List<Volume> volumes) {
+    private boolean keepsFrontends(ObservedRequest request, Use use, List<Volume> volumes) {
         return use == Use.OWN
                 && request.deleting()
                 && volumes.stream().allMatch(Volume::isInPlace)
@@ -274,7 +274,7 @@ final class ProtectionObserver {
     }
 
     /** Reads the VMI, because the VM's spec only says what the next guest will use. */
-    private boolean guestUses(Request request, List<String> anyOf) {
+    private boolean guestUses(ObservedRequest request, List<String> anyOf) {
         if (anyOf.isEmpty()) {
             return false;
         }
@@ -303,7 +303,7 @@ final class ProtectionObserver {
         return claims;
     }
 
-    private boolean isDown(Request request, Set<String> claims) {
+    private boolean isDown(ObservedRequest request, Set<String> claims) {
         String here = here(request);
         Map<String, String> volumes = new HashMap<>();
         for (String pvc : claims) {

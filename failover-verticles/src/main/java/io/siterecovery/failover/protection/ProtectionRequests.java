@@ -10,8 +10,8 @@ import io.siterecovery.failover.adapter.StartRequests;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.protection.CopyProgress;
 import io.siterecovery.failover.core.protection.Eligibility;
+import io.siterecovery.failover.core.protection.InitialSyncProgress;
 import io.siterecovery.failover.core.protection.ProtectionObservation;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Validation;
@@ -63,7 +63,7 @@ public final class ProtectionRequests implements Capability {
     private final EligibilityFacts subjects;
     private final ProtectionObserver observer;
     private final VolumeWrites volumes;
-    private final ReplicaNodes nodes;
+    private final ChosenNodes nodes;
     private final VolumeMirror mirror;
     private final SyncRateEstimator pace = new SyncRateEstimator();
     private final RestartLock restarts = new RestartLock();
@@ -83,7 +83,7 @@ public final class ProtectionRequests implements Capability {
         this.subjects = new EligibilityFacts(ports, view);
         this.observer = new ProtectionObserver(ports, view, services.views());
         this.volumes = new VolumeWrites(ports, view, observer);
-        this.nodes = new ReplicaNodes(ports, view, services.views(), observer);
+        this.nodes = new ChosenNodes(ports, view, services.views(), observer);
         this.mirror = new VolumeMirror(ports, view, observer);
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         PolicyReports reports = new PolicyReports(ports, view, subjects);
@@ -134,18 +134,18 @@ public final class ProtectionRequests implements Capability {
     }
 
     private TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> resource(
-            Request request) {
+            ObservedRequest request) {
         return objects.typed(request.name(), request.fact());
     }
 
     private Optional<Instant> reconcile(String name) {
-        Optional<Request> found = objects.cached(name).flatMap(RequestList::read);
+        Optional<ObservedRequest> found = objects.cached(name).flatMap(RequestList::read);
         if (found.isEmpty() || runtime.isClosed()) {
             pace.forget(name);
             validatedAt.remove(name);
             return Optional.empty();
         }
-        Request request = found.get();
+        ObservedRequest request = found.get();
         Instant now = runtime.now();
         if (!ports.tenant().usesDrbdOperator()) {
             refuse(request, now);
@@ -156,7 +156,7 @@ public final class ProtectionRequests implements Capability {
         return Stream.concat(showAgain.stream(), next.stream()).min(Instant::compareTo);
     }
 
-    private void refuse(Request request, Instant now) {
+    private void refuse(ObservedRequest request, Instant now) {
         if (request.deleting()) {
             objects.removeFinalizer(resource(request));
         } else if (!LINSTOR.equals(request.status().message())) {
@@ -164,7 +164,7 @@ public final class ProtectionRequests implements Capability {
         }
     }
 
-    private Optional<Instant> reconcile(Request request, Instant now) {
+    private Optional<Instant> reconcile(ObservedRequest request, Instant now) {
         try {
             return reconcileStep(request, now);
         } catch (KubernetesFailure failure) {
@@ -179,9 +179,9 @@ public final class ProtectionRequests implements Capability {
         }
     }
 
-    private Optional<Instant> reconcileStep(Request request, Instant now) {
+    private Optional<Instant> reconcileStep(ObservedRequest request, Instant now) {
         String name = request.name();
-        List<Request> all = requests.cached();
+        List<ObservedRequest> all = requests.cached();
         ProtectionLimiter turns = new ProtectionLimiter(all, observer::isStarting, now);
         if (skipsValidation(request, turns, now)) {
             return Optional.of(now.plus(RETRY));
@@ -191,7 +191,7 @@ public final class ProtectionRequests implements Capability {
         if (needsAnswer) {
             validatedAt.put(name, now);
         }
-        Eligibility.Result answer =
+        Eligibility.Result result =
                 needsAnswer
                         ? subjects.validate(request, all)
                         : new Eligibility.Result(List.of(), Map.of());
@@ -209,9 +209,9 @@ public final class ProtectionRequests implements Capability {
                         now,
                         request.deleting(),
                         new Validation(
-                                answer.faults(),
+                                result.faults(),
                                 observer.here(request),
-                                answer.volumes().keySet().stream()
+                                result.volumes().keySet().stream()
                                         .map(claim -> new Disk(claim, claim, null))
                                         .toList()),
                         turns.copyWaits(request),
@@ -219,21 +219,21 @@ public final class ProtectionRequests implements Capability {
                         observer.group(request),
                         machine,
                         disks,
-                        pace.timeLeft(name, CopyProgress.of(disks), now));
+                        pace.timeLeft(name, InitialSyncProgress.of(disks), now));
         ProtectionStep step = ProtectionPolicy.next(request.status(), observed);
         // A write at a site cannot be guarded by the request's version, and the view may lag.
         boolean acts =
                 !(step instanceof ProtectionStep.Enter || step instanceof ProtectionStep.Wait);
         return acts && !requests.isCurrent(request)
                 ? Optional.of(now.plusSeconds(1))
-                : execute(request, answer, vm, observed, step);
+                : execute(request, result, vm, observed, step);
     }
 
     /**
      * Whether to skip validation for now. It reads the VM and its PVCs, so it is not repeated on
      * every change for a request that is queued or has just failed.
      */
-    private boolean skipsValidation(Request request, ProtectionLimiter turns, Instant now) {
+    private boolean skipsValidation(ObservedRequest request, ProtectionLimiter turns, Instant now) {
         if (request.deleting()) {
             return false;
         }
@@ -243,24 +243,24 @@ public final class ProtectionRequests implements Capability {
                                 .filter(text -> text.equals(request.status().message()))
                                 .isPresent();
         Instant last = validatedAt.get(request.name());
-        boolean justJudged =
+        boolean justEvaluated =
                 request.phase().equals("Failed")
                         && ProtectionPolicy.needsValidation(request.status(), false)
                         && last != null
                         && now.isBefore(last.plus(RETRY));
-        return queued || justJudged;
+        return queued || justEvaluated;
     }
 
     private Optional<Instant> execute(
-            Request request,
-            Eligibility.Result answer,
+            ObservedRequest request,
+            Eligibility.Result result,
             Optional<ProtectedVm> vm,
             ProtectionObservation observed,
             ProtectionStep step) {
         return switch (step) {
             case ProtectionStep.Enter(ProtectionRequestStatus next) ->
                     enter(request, next, observed);
-            case ProtectionStep.CreateVolumes() -> create(request, answer, observed);
+            case ProtectionStep.CreateVolumes() -> create(request, result, observed);
             case ProtectionStep.SetCutover(boolean open) -> {
                 volumes.cutover(request, observed.volumes(), open);
                 yield requeue(request);
@@ -299,13 +299,13 @@ public final class ProtectionRequests implements Capability {
         };
     }
 
-    private Optional<Instant> requeue(Request request) {
+    private Optional<Instant> requeue(ObservedRequest request) {
         queue.enqueue(request.name());
         return Optional.empty();
     }
 
     /** A pending start request is cancelled first, because KubeVirt would undo the halt. */
-    private Optional<Instant> stop(Request request, ProtectedVm vm) {
+    private Optional<Instant> stop(ObservedRequest request, ProtectedVm vm) {
         ObjectNode halt = vm.stopped();
         if (vm.fact().hasPendingStart()) {
             var subject =
@@ -328,7 +328,7 @@ public final class ProtectionRequests implements Capability {
         return patch(request, halt);
     }
 
-    private Optional<Instant> patch(Request request, ObjectNode patch) {
+    private Optional<Instant> patch(ObservedRequest request, ObjectNode patch) {
         await(
                 ports.cluster(observer.here(request))
                         .mergePatch(
@@ -340,18 +340,18 @@ public final class ProtectionRequests implements Capability {
     }
 
     private Optional<Instant> create(
-            Request request, Eligibility.Result answer, ProtectionObservation observed) {
+            ObservedRequest request, Eligibility.Result result, ProtectionObservation observed) {
         Optional<String> refusal =
-                answer.faults().isEmpty()
+                result.faults().isEmpty()
                         ? nodes.choose(
                                 request,
-                                choice -> volumes.create(request, answer.volumes(), choice))
-                        : Optional.of(String.join("; ", answer.faults()));
+                                choice -> volumes.create(request, result.volumes(), choice))
+                        : Optional.of(String.join("; ", result.faults()));
         return written(request, refusal, observed);
     }
 
     private Optional<Instant> written(
-            Request request, Optional<String> refusal, ProtectionObservation observed) {
+            ObservedRequest request, Optional<String> refusal, ProtectionObservation observed) {
         if (refusal.isEmpty()) {
             return requeue(request);
         }
@@ -360,7 +360,7 @@ public final class ProtectionRequests implements Capability {
     }
 
     private Optional<Instant> enter(
-            Request request, ProtectionRequestStatus next, ProtectionObservation observed) {
+            ObservedRequest request, ProtectionRequestStatus next, ProtectionObservation observed) {
         ProtectionRequestStatus before = request.status();
         if (next.equals(before)) {
             return Optional.of(observed.now().plus(RETRY));
@@ -379,18 +379,18 @@ public final class ProtectionRequests implements Capability {
         return requeue(request);
     }
 
-    private boolean mayRestart(Request request) {
+    private boolean mayRestart(ObservedRequest request) {
         return new ProtectionLimiter(requests.stored(), observer::isStarting, runtime.now())
                 .restartWaits(request)
                 .isEmpty();
     }
 
-    private void store(Request request, ProtectionRequestStatus next) {
+    private void store(ObservedRequest request, ProtectionRequestStatus next) {
         objects.writeRequestStatus(
                 resource(request), next.observing(request.fact().meta().generation()));
     }
 
-    private void report(Request request, ProtectionRequestStatus next, Instant now) {
+    private void report(ObservedRequest request, ProtectionRequestStatus next, Instant now) {
         LOG.atInfo()
                 .addKeyValue("tenant", runtime.tenant())
                 .addKeyValue("request", request.name())

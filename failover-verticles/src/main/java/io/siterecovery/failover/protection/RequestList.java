@@ -22,12 +22,12 @@ record RequestList(Ports ports, TenantView view) {
         return new ResourceStore<>(ports, view, TypedKind.PROTECTION_REQUEST);
     }
 
-    List<Request> cached() {
+    List<ObservedRequest> cached() {
         return store().cached().stream().flatMap(object -> read(object).stream()).toList();
     }
 
     /** Reads the requests from the API server, bypassing the view. */
-    List<Request> stored() {
+    List<ObservedRequest> stored() {
         return await(
                         ports.quorum()
                                 .list(
@@ -44,17 +44,17 @@ record RequestList(Ports ports, TenantView view) {
                 .toList();
     }
 
-    static Optional<Request> read(
+    static Optional<ObservedRequest> read(
             TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> object) {
         try {
-            return Optional.of(Request.of(object));
+            return Optional.of(ObservedRequest.of(object));
         } catch (MalformedResource unreadable) {
             return Optional.empty();
         }
     }
 
     /** Whether the API server still has the request as the view shows it. */
-    boolean isCurrent(Request request) {
+    boolean isCurrent(ObservedRequest request) {
         return await(
                         ports.quorum()
                                 .get(

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.protection;
 
-import io.siterecovery.failover.core.protection.CopyProgress;
+import io.siterecovery.failover.core.protection.InitialSyncProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ final class SyncRateEstimator {
 
     private final Map<String, Sample> first = new HashMap<>();
 
-    Optional<Duration> timeLeft(String request, CopyProgress progress, Instant now) {
+    Optional<Duration> timeLeft(String request, InitialSyncProgress progress, Instant now) {
         if (progress.left() == 0) {
             first.remove(request);
             return Optional.empty();

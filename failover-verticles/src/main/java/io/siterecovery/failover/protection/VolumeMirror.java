@@ -44,7 +44,7 @@ final class VolumeMirror {
     }
 
     /** Updates the copies. Returns when an omitted update is due; empty if there is none. */
-    Optional<Instant> mirror(Request request, Instant now) {
+    Optional<Instant> mirror(ObservedRequest request, Instant now) {
         if (ports.tenant().granted().platformSite()) {
             // That cluster's DRBD Operator would act on the copies, and users can see the
             // originals there.
@@ -59,7 +59,7 @@ final class VolumeMirror {
         return all ? Optional.empty() : Optional.of(now.plus(PROGRESS));
     }
 
-    private boolean mirror(String cluster, Request request, Disk disk, Instant now) {
+    private boolean mirror(String cluster, ObservedRequest request, Disk disk, Instant now) {
         String name = cluster + "." + request.spec().vmNamespace() + "." + disk.volume();
         Optional<CustomResourceFact> original =
                 observer.volume(cluster, request, disk.volume()).map(TypedResource::fact);
@@ -95,7 +95,7 @@ final class VolumeMirror {
 
     private CustomResourceFact write(
             String name,
-            Request request,
+            ObservedRequest request,
             CustomResourceFact original,
             Optional<CustomResourceFact> shown) {
         if (shown.isPresent()) {

@@ -16,7 +16,7 @@ final class VolumeObjects {
     private static final int MAX_LABEL = 63;
 
     static GenericKubernetesResource volume(
-            String namespace, String name, Request request, JsonNode spec) {
+            String namespace, String name, ObservedRequest request, JsonNode spec) {
         GenericKubernetesResource volume =
                 ResponseFacts.object(
                         ResourceKind.DRBD_VOLUME,
@@ -40,7 +40,7 @@ final class VolumeObjects {
         object.getMetadata().setOwnerReferences(List.of(owner));
     }
 
-    static String label(Request request) {
+    static String label(ObservedRequest request) {
         String vm = request.spec().vmName();
         return vm.length() <= MAX_LABEL
                 ? vm

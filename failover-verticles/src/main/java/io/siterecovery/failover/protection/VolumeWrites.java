@@ -49,7 +49,7 @@ final class VolumeWrites {
      * @return why one cannot be created
      */
     Optional<String> create(
-            Request request, Map<String, Planned> planned, ReplicaNodes.Choice nodes) {
+            ObservedRequest request, Map<String, Planned> planned, ChosenNodes.Choice nodes) {
         for (Disk disk : ProtectionObserver.disks(request)) {
             Planned plan = planned.get(disk.claim());
             if (plan == null) {
@@ -75,7 +75,7 @@ final class VolumeWrites {
     }
 
     private Optional<String> create(
-            String cluster, Request request, Disk disk, DrbdVolumeSpec spec) {
+            String cluster, ObservedRequest request, Disk disk, DrbdVolumeSpec spec) {
         if (observer.volume(cluster, request, disk.volume()).isPresent()) {
             return Optional.empty();
         }
@@ -101,7 +101,7 @@ final class VolumeWrites {
     /**
      * Adopts only this request's own DRBDVolume, because another request's may contain other data.
      */
-    private Optional<String> takeOver(String cluster, Request request, Disk disk) {
+    private Optional<String> takeOver(String cluster, ObservedRequest request, Disk disk) {
         String namespace = request.spec().vmNamespace();
         // Not read through the store: the observer could take another request's volume for this
         // one's.
@@ -123,14 +123,14 @@ final class VolumeWrites {
                         .formatted(disk.volume(), cluster));
     }
 
-    void cutover(Request request, List<Volume> volumes, boolean open) {
+    void cutover(ObservedRequest request, List<Volume> volumes, boolean open) {
         change(
                 request,
                 volumes,
                 (_, replica) -> VolumeSpecs.cutOver(replica.spec().orElseThrow(), open));
     }
 
-    void closeStandby(Request request, List<Volume> volumes) {
+    void closeStandby(ObservedRequest request, List<Volume> volumes) {
         for (Volume volume : volumes) {
             change(
                     request,
@@ -140,7 +140,7 @@ final class VolumeWrites {
         }
     }
 
-    void adopt(Request request, List<Volume> volumes) {
+    void adopt(ObservedRequest request, List<Volume> volumes) {
         change(request, volumes, VolumeSpecs::adopted);
     }
 
@@ -149,7 +149,7 @@ final class VolumeWrites {
      *
      * @return why that is not possible
      */
-    Optional<String> pair(Request request, List<Volume> volumes) {
+    Optional<String> pair(ObservedRequest request, List<Volume> volumes) {
         for (Volume volume : volumes) {
             boolean hasEndpoint = volume.replicas().anyMatch(r -> r.status().endpoint() != null);
             Optional<String> refusal =
@@ -175,7 +175,7 @@ final class VolumeWrites {
 
     /** The VM's own cluster goes first, because it is authoritative. */
     private void change(
-            Request request,
+            ObservedRequest request,
             List<Volume> volumes,
             BiFunction<Volume, Replica, DrbdVolumeSpec> change) {
         for (Volume volume : volumes) {
@@ -186,7 +186,7 @@ final class VolumeWrites {
 
     /** The write fails if the DRBDVolume has changed since the step was decided. */
     private void change(
-            Request request,
+            ObservedRequest request,
             Volume volume,
             Replica replica,
             BiFunction<Volume, Replica, DrbdVolumeSpec> change) {
@@ -206,7 +206,7 @@ final class VolumeWrites {
         await(store.at(replica.cluster(), namespace, name).patch(patch));
     }
 
-    void delete(Request request) {
+    void delete(ObservedRequest request) {
         for (String cluster : List.of(observer.here(request), observer.there(request))) {
             for (Disk disk : ProtectionObserver.disks(request)) {
                 observer.volume(cluster, request, disk.volume())

@@ -4,7 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.failover.adapter.Deletions;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.KubernetesEvents;
 import io.siterecovery.failover.adapter.NamespaceWatches;
 import io.siterecovery.failover.adapter.NetworkUsers;
 import io.siterecovery.failover.adapter.ObjectUsers;
@@ -275,7 +275,7 @@ final class CopyCleanup {
                 await(
                         deletions.deleteUnchanged(
                                 cluster,
-                                new Events.InvolvedObject(
+                                new KubernetesEvents.InvolvedObject(
                                         kind,
                                         meta.path("namespace").asText(),
                                         meta.path("name").asText(),

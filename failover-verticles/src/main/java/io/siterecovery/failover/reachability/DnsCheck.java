@@ -87,7 +87,7 @@ final class DnsCheck {
                                         .otherwise(Optional.empty())));
         Map<Query, List<String>> answers = new HashMap<>();
         sent.forEach(
-                (query, answer) -> await(answer).ifPresent(found -> answers.put(query, found)));
+                (query, response) -> await(response).ifPresent(found -> answers.put(query, found)));
         return answers;
     }
 }

@@ -54,7 +54,7 @@ public final class DnsRecords implements Capability {
     private final GroupViews views;
     private final DnsEndpoints endpoints;
     private final ReconcileQueue<GroupId> queue;
-    private final Map<GroupId, Wish> wishes = new LinkedHashMap<>();
+    private final Map<GroupId, Wish> desiredRecords = new LinkedHashMap<>();
     private final Map<GroupId, DnsCheck> checks = new HashMap<>();
 
     /** The last write for each group, until the watch reports it. */
@@ -89,7 +89,7 @@ public final class DnsRecords implements Capability {
 
     @Override
     public void enqueue(GroupId group) {
-        Wish wish =
+        Wish desired =
                 views.definition(group)
                         .map(
                                 definition ->
@@ -100,23 +100,24 @@ public final class DnsRecords implements Capability {
                                                         .collect(Collectors.toSet())))
                         .filter(asked -> !asked.names().isEmpty())
                         .orElse(null);
-        Wish before = wish == null ? wishes.remove(group) : wishes.put(group, wish);
-        if (wish != null && !runtime.isClosed()) {
+        Wish before =
+                desired == null ? desiredRecords.remove(group) : desiredRecords.put(group, desired);
+        if (desired != null && !runtime.isClosed()) {
             endpoints.open();
         }
-        if (before != null && (wish == null || !wish.names().containsAll(before.names()))) {
+        if (before != null && (desired == null || !desired.names().containsAll(before.names()))) {
             enqueueAll();
         }
-        if (wish != null || before != null || endpoints.published().containsKey(group)) {
+        if (desired != null || before != null || endpoints.published().containsKey(group)) {
             queue.enqueue(group);
         }
     }
 
     private void enqueueAll() {
         written.clear();
-        wishes.keySet().forEach(queue::enqueue);
+        desiredRecords.keySet().forEach(queue::enqueue);
         endpoints.published().keySet().forEach(queue::enqueue);
-        if (wishes.isEmpty()
+        if (desiredRecords.isEmpty()
                 && endpoints.published().isEmpty()
                 && endpoints.state() != Listing.State.PENDING) {
             endpoints.close();
@@ -130,7 +131,7 @@ public final class DnsRecords implements Capability {
 
     private Optional<Instant> reconcile(GroupId group) {
         GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
-        if (!wishes.containsKey(group)) {
+        if (!desiredRecords.containsKey(group)) {
             checks.remove(group);
             services.view().network().setDns(group, Optional.empty());
         }
@@ -155,7 +156,9 @@ public final class DnsRecords implements Capability {
         if (decision.get().write().isPresent()) {
             return write(observed, decision.get().write().get());
         }
-        return wishes.containsKey(group) ? check(observed, decision.get()) : Optional.empty();
+        return desiredRecords.containsKey(group)
+                ? check(observed, decision.get())
+                : Optional.empty();
     }
 
     private Optional<String> unavailable() {
@@ -173,8 +176,8 @@ public final class DnsRecords implements Capability {
     /** The groups that ask for one of this group's names. */
     private List<DnsPolicy.Request> requests(GroupId group) {
         Set<String> names =
-                Optional.ofNullable(wishes.get(group)).map(Wish::names).orElse(Set.of());
-        return wishes.entrySet().stream()
+                Optional.ofNullable(desiredRecords.get(group)).map(Wish::names).orElse(Set.of());
+        return desiredRecords.entrySet().stream()
                 .filter(other -> !Collections.disjoint(other.getValue().names(), names))
                 .map(
                         other ->

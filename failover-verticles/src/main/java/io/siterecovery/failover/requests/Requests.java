@@ -80,7 +80,7 @@ public final class Requests implements Capability {
         if (batch.everything()) {
             enqueueAll();
         }
-        batch.changes().forEach(this::note);
+        batch.changes().forEach(this::onChange);
         for (Cluster cluster : clusters.values()) {
             if (cluster.all || !cluster.due.isEmpty()) {
                 cluster.loop.enqueue();
@@ -88,14 +88,14 @@ public final class Requests implements Capability {
         }
     }
 
-    private void note(Change change) {
+    private void onChange(Change change) {
         switch (change) {
             case Change.Everything _, Change.Namespace _ -> enqueueAll();
-            case Change.GroupSpec(var group, _) -> note(group);
-            case Change.Group(var group) -> note(group);
-            case Change.GroupStatus(var group) -> note(group);
+            case Change.GroupSpec(var group, _) -> onChange(group);
+            case Change.Group(var group) -> onChange(group);
+            case Change.GroupStatus(var group) -> onChange(group);
             case Change.Operation(var name, _) -> {
-                note(new ObjectRef(FactKey.QUORUM, ResourceKind.FAILOVER, namespace, name));
+                onChange(new ObjectRef(FactKey.QUORUM, ResourceKind.FAILOVER, namespace, name));
                 views.sites().forEach(site -> enqueueRequest(site.name(), name));
             }
             case Change.Resource(var key, _) -> enqueueAliased(key);
@@ -111,18 +111,20 @@ public final class Requests implements Capability {
         clusters().forEach(name -> cluster(name).all = true);
     }
 
-    private void note(ObjectRef place) {
-        cluster(place.cluster()).due.add(place);
+    private void onChange(ObjectRef ref) {
+        cluster(ref.cluster()).due.add(ref);
     }
 
     private Cluster cluster(String name) {
         return clusters.computeIfAbsent(name, Cluster::new);
     }
 
-    private void note(GroupId group) {
-        note(new ObjectRef(FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, namespace, group.name()));
+    private void onChange(GroupId group) {
+        onChange(
+                new ObjectRef(
+                        FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, namespace, group.name()));
         for (ClusterId site : views.sites()) {
-            note(
+            onChange(
                     new ObjectRef(
                             site.name(),
                             ResourceKind.PROTECTION_GROUP,
@@ -136,7 +138,7 @@ public final class Requests implements Capability {
         if (operation.startsWith(site + ".")) {
             String[] in = operation.substring(site.length() + 1).split("\\.", 2);
             if (in.length == 2) {
-                note(new ObjectRef(site, ResourceKind.FAILOVER, in[0], in[1]));
+                onChange(new ObjectRef(site, ResourceKind.FAILOVER, in[0], in[1]));
             }
         }
     }
@@ -146,22 +148,21 @@ public final class Requests implements Capability {
                 (alias, kind) -> {
                     if (key.kind().equals(alias.qualified())
                             || key.kind().equals(kind.qualified())) {
-                        note(new ObjectRef(key.cluster(), kind, key.namespace(), key.name()));
+                        onChange(new ObjectRef(key.cluster(), kind, key.namespace(), key.name()));
                     }
                 });
     }
 
     private Optional<Instant> reconcile(String name, Cluster cluster) {
-        Set<ObjectRef> places = cluster.all ? all(name) : new LinkedHashSet<>(cluster.due);
+        Set<ObjectRef> refs = cluster.all ? all(name) : new LinkedHashSet<>(cluster.due);
         boolean everything = cluster.all;
         cluster.all = false;
         cluster.due.clear();
         List<Step> steps = new ArrayList<>();
-        for (ObjectRef place : places) {
-            alias(place, steps);
-            if (place.kind().equals(ResourceKind.FAILOVER)
-                    && !place.cluster().equals(FactKey.QUORUM)) {
-                request(place, steps);
+        for (ObjectRef ref : refs) {
+            alias(ref, steps);
+            if (ref.kind().equals(ResourceKind.FAILOVER) && !ref.cluster().equals(FactKey.QUORUM)) {
+                request(ref, steps);
             }
         }
         boolean done = false;
@@ -170,7 +171,7 @@ public final class Requests implements Capability {
             done = true;
         } finally {
             if (!done) {
-                cluster.due.addAll(places);
+                cluster.due.addAll(refs);
                 cluster.all |= everything;
             }
         }
@@ -178,9 +179,9 @@ public final class Requests implements Capability {
     }
 
     private Set<ObjectRef> all(String cluster) {
-        Set<ObjectRef> places = new LinkedHashSet<>();
-        ALIASES.forEach((alias, kind) -> note(cluster, alias, kind, places));
-        return places;
+        Set<ObjectRef> refs = new LinkedHashSet<>();
+        ALIASES.forEach((alias, kind) -> onChange(cluster, alias, kind, refs));
+        return refs;
     }
 
     private List<String> clusters() {
@@ -188,34 +189,30 @@ public final class Requests implements Capability {
                 .toList();
     }
 
-    private void note(
-            String cluster, ResourceKind aliasKind, ResourceKind kind, Set<ObjectRef> places) {
+    private void onChange(
+            String cluster, ResourceKind aliasKind, ResourceKind kind, Set<ObjectRef> refs) {
         for (ResourceKind either : List.of(aliasKind, kind)) {
             for (String in : view.namespaces(cluster, either)) {
                 view.list(cluster, either, in)
                         .keySet()
-                        .forEach(name -> places.add(new ObjectRef(cluster, kind, in, name)));
+                        .forEach(name -> refs.add(new ObjectRef(cluster, kind, in, name)));
             }
         }
     }
 
-    private void alias(ObjectRef place, List<Step> steps) {
+    private void alias(ObjectRef ref, List<Step> steps) {
         ResourceKind aliasKind =
                 ALIASES.entrySet().stream()
-                        .filter(entry -> entry.getValue().equals(place.kind()))
+                        .filter(entry -> entry.getValue().equals(ref.kind()))
                         .map(Map.Entry::getKey)
                         .findFirst()
                         .orElseThrow();
-        ObjectRef alias =
-                new ObjectRef(place.cluster(), aliasKind, place.namespace(), place.name());
-        add(
-                steps,
-                RequestPolicy.alias(
-                        alias, fact(alias), place, fact(place), listed(place.cluster())));
+        ObjectRef alias = new ObjectRef(ref.cluster(), aliasKind, ref.namespace(), ref.name());
+        add(steps, RequestPolicy.alias(alias, fact(alias), ref, fact(ref), listed(ref.cluster())));
     }
 
-    private void request(ObjectRef place, List<Step> steps) {
-        Optional<CustomResourceFact> request = fact(place);
+    private void request(ObjectRef ref, List<Step> steps) {
+        Optional<CustomResourceFact> request = fact(ref);
         if (request.isEmpty()) {
             return;
         }
@@ -224,15 +221,15 @@ public final class Requests implements Capability {
                         FactKey.QUORUM,
                         ResourceKind.FAILOVER,
                         namespace,
-                        place.cluster() + "." + place.namespace() + "." + place.name());
+                        ref.cluster() + "." + ref.namespace() + "." + ref.name());
         add(
                 steps,
                 RequestPolicy.request(
-                        place,
+                        ref,
                         request.get(),
                         operation,
                         fact(operation),
-                        listed(place.cluster()) && listed(FactKey.QUORUM)));
+                        listed(ref.cluster()) && listed(FactKey.QUORUM)));
     }
 
     private Optional<CustomResourceFact> fact(ObjectRef at) {

@@ -24,7 +24,7 @@ record DnsServer(Vertx vertx, InetSocketAddress address) implements Resolver {
                                 .setPort(address.getPort())
                                 .setQueryTimeout(TIMEOUT.toMillis()));
         // The client throws if a prefix makes the name invalid.
-        Future<List<String>> answer =
+        Future<List<String>> response =
                 Future.succeededFuture()
                         .compose(
                                 _ ->
@@ -34,7 +34,7 @@ record DnsServer(Vertx vertx, InetSocketAddress address) implements Resolver {
                                             case "TXT" -> client.resolveTXT(name);
                                             default -> client.resolveCNAME(name);
                                         });
-        return answer.recover(
+        return response.recover(
                         failure ->
                                 failure instanceof DnsException dns
                                                 && dns.code() == DnsResponseCode.NXDOMAIN

@@ -281,13 +281,13 @@ final class LinstorApi {
                             volumes));
         }
         if (replicas(List.of(copy)).isEmpty()) {
-            ObjectNode place = JSON.objectNode().put("to_resource", copy);
-            place.putArray("nodes").add(node);
+            ObjectNode body = JSON.objectNode().put("to_resource", copy);
+            body.putArray("nodes").add(node);
             await(
                     change(
                             "POST",
                             DEFINITIONS + resource + "/snapshot-restore-resource/" + snapshot,
-                            place));
+                            body));
         }
         // The new resource inherits the original's properties, including its PVC name.
         ObjectNode props = JSON.objectNode();

@@ -7,7 +7,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.VolumeHandle;
-import io.siterecovery.failover.core.testfailover.CopySpace;
+import io.siterecovery.failover.core.testfailover.CloneSpace;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Verdict;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Wanted;
@@ -84,9 +84,9 @@ final class LinstorDisks implements TestDisks {
                         .map(ReportingAgent::node)
                         .collect(Collectors.toSet());
         return view.drbd(resource).stream()
-                .filter(said -> said.state().role().is(Role.PRIMARY))
-                .filter(said -> views.known(new ClusterId(said.cluster())))
-                .map(said -> said.state().node())
+                .filter(reported -> reported.state().role().is(Role.PRIMARY))
+                .filter(reported -> views.known(new ClusterId(reported.cluster())))
+                .map(reported -> reported.state().node())
                 .filter(node -> !reporting.contains(node))
                 .findFirst()
                 .map(
@@ -131,7 +131,7 @@ final class LinstorDisks implements TestDisks {
     }
 
     @Override
-    public List<Disk> plan(TestContext test, Site site, List<String> faults) {
+    public List<Disk> prepare(TestContext test, Site site, List<String> faults) {
         List<Wanted> disks = wanted(site, faults);
         if (disks.isEmpty() || !faults.isEmpty()) {
             return List.of();
@@ -181,9 +181,9 @@ final class LinstorDisks implements TestDisks {
         return planned;
     }
 
-    private CopySpace copySpace() {
+    private CloneSpace copySpace() {
         LinstorService settings = ports.tenant().zone().linstor();
-        return CopySpace.of(settings == null ? null : settings.testSpacePercent());
+        return CloneSpace.of(settings == null ? null : settings.testSpacePercent());
     }
 
     @Override

@@ -28,7 +28,7 @@ interface LinstorRoute {
     static LinstorRoute of(Ports ports) {
         LinstorService where = ports.tenant().zone().linstor();
         if (where != null && where.url() != null) {
-            return new LinstorUrl(
+            return new LinstorUrlClient(
                     where.url(), ports.quorum(), ports.tenant().namespace(), ports.services());
         }
         String cluster = where == null ? null : where.cluster();

@@ -63,7 +63,7 @@ final class OperatorDisks implements TestDisks {
     }
 
     @Override
-    public List<Disk> plan(TestContext test, Site site, List<String> faults) {
+    public List<Disk> prepare(TestContext test, Site site, List<String> faults) {
         ReplicaPvcs claims = pvcs(test, site.cluster().name());
         Map<String, DrbdVolumeStatus> replicas = claims.replicas();
         List<SnapshotClass> classes = claims.classes(faults);

@@ -196,12 +196,12 @@ final class SnapshotRequest {
                                 mayBeRunning =
                                         response.failed()
                                                 || response.result().stream()
-                                                        .anyMatch(s -> isUnderWay(s, status));
+                                                        .anyMatch(s -> isInProgress(s, status));
                             });
         }
     }
 
-    private static boolean isUnderWay(Snapshot snapshot, TestFailoverStatus status) {
+    private static boolean isInProgress(Snapshot snapshot, TestFailoverStatus status) {
         return snapshot.name().equals(status.snapshot()) && snapshot.flags().isEmpty();
     }
 }

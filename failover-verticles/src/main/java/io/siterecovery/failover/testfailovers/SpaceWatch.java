@@ -1,6 +1,6 @@
 package io.siterecovery.failover.testfailovers;
 
-import io.siterecovery.failover.core.testfailover.CopySpace;
+import io.siterecovery.failover.core.testfailover.CloneSpace;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
@@ -34,7 +34,7 @@ final class SpaceWatch {
     }
 
     /** Why the clones must be removed; empty if there is enough space or LINSTOR is unreachable. */
-    Optional<String> shortage(TestContext test, LinstorApi linstor, CopySpace space) {
+    Optional<String> shortage(TestContext test, LinstorApi linstor, CloneSpace space) {
         if (!hasCopies(test.status())) {
             last.remove(test.id());
             return Optional.empty();

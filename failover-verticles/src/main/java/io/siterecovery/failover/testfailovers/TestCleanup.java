@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.deletion.DeletionReason;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.platform.KubernetesApi;
@@ -25,7 +25,7 @@ record TestCleanup(
         KubernetesApi cluster,
         String namespace,
         String test,
-        CopyNames copies) {
+        CloneNames copies) {
 
     /** Deletes all test VMs. Returns whether they and their pods are gone. */
     boolean removeMachines(List<String> names) {

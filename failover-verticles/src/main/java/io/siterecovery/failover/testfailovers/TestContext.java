@@ -4,7 +4,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestObservation.Sharing;
 import io.siterecovery.failover.view.facts.TypedResource;
@@ -53,8 +53,8 @@ record TestContext(
                 .orElseGet(this::uid);
     }
 
-    CopyNames names() {
-        return shared().map(Shared::nameSuffix).map(CopyNames::new).orElse(CopyNames.UNCHANGED);
+    CloneNames names() {
+        return shared().map(Shared::nameSuffix).map(CloneNames::new).orElse(CloneNames.UNCHANGED);
     }
 
     Sharing sharing() {
@@ -76,7 +76,7 @@ record TestContext(
     }
 
     String namespace() {
-        return Objects.requireNonNullElse(spec().testNamespace(), CopyNames.DEFAULT_NAMESPACE);
+        return Objects.requireNonNullElse(spec().testNamespace(), CloneNames.DEFAULT_NAMESPACE);
     }
 
     /** Whether the test is still queued. */

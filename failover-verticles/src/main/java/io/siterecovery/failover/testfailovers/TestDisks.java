@@ -42,7 +42,7 @@ interface TestDisks {
      * @param site where the copies will run
      * @param faults collects the reasons why the test cannot run, each with a fix
      */
-    List<Disk> plan(TestContext test, Site site, List<String> faults);
+    List<Disk> prepare(TestContext test, Site site, List<String> faults);
 
     /** The status message while the snapshots are being taken. */
     String progressMessage();

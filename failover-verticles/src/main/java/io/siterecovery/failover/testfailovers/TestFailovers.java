@@ -91,7 +91,7 @@ public final class TestFailovers implements Capability {
                         store,
                         views,
                         disks,
-                        new TestPlanner(disks, views, runtime.instanceId()),
+                        new TestPreparation(disks, views, runtime.instanceId()),
                         progress,
                         queue::enqueue);
     }

@@ -90,9 +90,10 @@ final class TestMachines {
 
     /** Starts the test VMs that are next in the boot order, and records which are running. */
     TestFailoverStatus start(TestContext test, KubernetesApi cluster) {
-        BootOrder order = test.observed().bootOrder();
+        BootOrder bootOrder = test.observed().bootOrder();
         Map<String, Guest> guests = guests(test, cluster);
-        Map<String, Set<String>> waiting = order.waitingToStart(vm -> isReady(guests, vm, order));
+        Map<String, Set<String>> waiting =
+                bootOrder.waitingToStart(vm -> isReady(guests, vm, bootOrder));
         List<Machine> machines = new ArrayList<>();
         for (Machine machine : machines(test.status())) {
             if (MachineState.WAITING.matches(machine) && !waiting.containsKey(machine.name())) {
@@ -162,9 +163,9 @@ final class TestMachines {
                 member.disks().stream().flatMap(disk -> disk.pvc().stream()).toList());
     }
 
-    private static boolean isReady(Map<String, Guest> guests, String vm, BootOrder order) {
+    private static boolean isReady(Map<String, Guest> guests, String vm, BootOrder bootOrder) {
         Guest guest = guests.getOrDefault(vm, Guest.NONE);
-        return order.asksGuestAgent(vm) ? guest.agentConnected() : guest.ready();
+        return bootOrder.asksGuestAgent(vm) ? guest.agentConnected() : guest.ready();
     }
 
     private static Machine started(

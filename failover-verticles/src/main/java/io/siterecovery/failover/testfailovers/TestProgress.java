@@ -5,7 +5,7 @@ import io.siterecovery.events.EventType;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.operation.TestFailoverEnded;
 import io.siterecovery.events.operation.TestFailoverEnded.Part;
-import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.KubernetesEvents;
 import io.siterecovery.failover.adapter.RequesterLookup;
 import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -41,7 +41,7 @@ final class TestProgress {
     private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
     private final RequesterLookup requesters;
     private final Consumer<TestId> enqueue;
-    private final Events events;
+    private final KubernetesEvents events;
 
     /**
      * @param enqueue enqueues a test
@@ -55,7 +55,7 @@ final class TestProgress {
         this.store = store;
         this.requesters = requesters;
         this.enqueue = enqueue;
-        this.events = new Events(ports);
+        this.events = new KubernetesEvents(ports);
     }
 
     /** Stores a status. Returns when to requeue. */
@@ -83,11 +83,11 @@ final class TestProgress {
             return test.status().orderedBy();
         }
         TestId id = test.id();
-        ObjectRef place =
+        ObjectRef ref =
                 new ObjectRef(id.cluster(), ResourceKind.TEST_FAILOVER, id.namespace(), id.name());
-        requesters.lookUp(place, test.fact());
+        requesters.lookUp(ref, test.fact());
         boolean ends = test.status().result() == null && next.result() != null;
-        return (ends ? requesters.awaitOf(place, test.fact()) : requesters.of(place, test.fact()))
+        return (ends ? requesters.awaitOf(ref, test.fact()) : requesters.of(ref, test.fact()))
                 .orElse(null);
     }
 
@@ -167,7 +167,7 @@ final class TestProgress {
         publish(test, next, result);
         events.write(
                 ports.cluster(test.id().cluster()),
-                new Events.InvolvedObject(
+                new KubernetesEvents.InvolvedObject(
                         ResourceKind.TEST_FAILOVER,
                         test.id().namespace(),
                         test.id().name(),

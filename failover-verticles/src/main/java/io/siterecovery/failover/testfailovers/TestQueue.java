@@ -63,7 +63,7 @@ final class TestQueue {
                 }
             }
         }
-        String site = TestPlanner.site(test.observed()).orElseThrow().name();
+        String site = TestPreparation.site(test.observed()).orElseThrow().name();
         return in(ports.cluster(site), test.namespace(), test.owner());
     }
 

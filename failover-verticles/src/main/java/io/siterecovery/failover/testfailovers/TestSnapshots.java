@@ -3,7 +3,7 @@ package io.siterecovery.failover.testfailovers;
 import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.runtime.Ports;
-import io.siterecovery.failover.testfailovers.TestPlanner.Plan;
+import io.siterecovery.failover.testfailovers.TestPreparation.Result;
 import io.siterecovery.failover.testfailovers.TestQueue.Turn;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.model.TestFailoverSpec;
@@ -37,7 +37,7 @@ final class TestSnapshots {
 
     private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
     private final TestDisks disks;
-    private final TestPlanner planner;
+    private final TestPreparation preparation;
     private final TestQueue queue;
     private final TestProgress progress;
     private final Consumer<TestId> enqueue;
@@ -58,12 +58,12 @@ final class TestSnapshots {
             ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
             GroupViews views,
             TestDisks disks,
-            TestPlanner planner,
+            TestPreparation preparation,
             TestProgress progress,
             Consumer<TestId> enqueue) {
         this.store = store;
         this.disks = disks;
-        this.planner = planner;
+        this.preparation = preparation;
         this.queue = new TestQueue(ports, store, views);
         this.progress = progress;
         this.enqueue = enqueue;
@@ -89,18 +89,18 @@ final class TestSnapshots {
                     "the test did not start before %s; last status: %s"
                             .formatted(test.spec().startBefore(), test.status().message()));
         }
-        Optional<String> missing = planner.missingReports(test);
+        Optional<String> missing = preparation.missingReports(test);
         if (missing.isPresent() && isWithinTimeout(test, unreportedSince)) {
             return Optional.of(test.now().plus(RECHECK));
         }
         unreportedSince.remove(test.id());
-        Optional<String> pending = TestPlanner.pendingSetup(test.observed());
+        Optional<String> pending = TestPreparation.pendingSetup(test.observed());
         Instant startedAt = Objects.requireNonNullElse(test.status().startedAt(), Instant.EPOCH);
         if (pending.isPresent() && test.now().isBefore(startedAt.plus(SETUP_TIMEOUT))) {
             return progress.enter(
                     test, test.status().in(TestFailoverPolicy.SNAPSHOTS, pending.get()));
         }
-        Optional<String> refusal = missing.or(() -> planner.refusal(test));
+        Optional<String> refusal = missing.or(() -> preparation.refusal(test));
         if (refusal.isPresent()) {
             return progress.abandon(test, refusal.get());
         }
@@ -115,9 +115,9 @@ final class TestSnapshots {
     }
 
     private Optional<Instant> planAndTake(TestContext test) {
-        return switch (plan(test)) {
-            case Plan.Refused(String why) -> progress.refuse(test, why);
-            case Plan.Ready(TestFailoverStatus next) -> {
+        return switch (prepare(test)) {
+            case Result.Refused(String why) -> progress.refuse(test, why);
+            case Result.Ready(TestFailoverStatus next) -> {
                 // The status is stored first, so that the next instance knows of the snapshot and
                 // resumes the writes.
                 store.writeRequestStatus(test.resource(), next);
@@ -132,17 +132,17 @@ final class TestSnapshots {
         return test.now().isBefore(since.plus(UNREACHABLE_TIMEOUT));
     }
 
-    private Plan plan(TestContext test) {
+    private Result prepare(TestContext test) {
         try {
-            Plan plan = planner.plan(test);
+            Result prepared = preparation.prepare(test);
             failingSince.remove(test.id());
-            return plan;
+            return prepared;
         } catch (KubernetesFailure failure) {
             if (failure.reason() == Reason.UNREACHABLE && isWithinTimeout(test, failingSince)) {
                 throw failure;
             }
             failingSince.remove(test.id());
-            return new Plan.Refused(disks.planFailureMessage(failure));
+            return new Result.Refused(disks.planFailureMessage(failure));
         }
     }
 }

@@ -18,7 +18,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.plan.ObjectName;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.NodeTaint;
@@ -174,7 +174,7 @@ public final class GroupViews {
     }
 
     /** What a VM needs of a site. */
-    public Demand demand(ClusterId site, ObjectName vm, VirtualMachineDefinition definition) {
+    public Demand demand(ClusterId site, SiteObjectName vm, VirtualMachineDefinition definition) {
         return members.demand(site, vm, definition);
     }
 
@@ -427,8 +427,8 @@ public final class GroupViews {
     }
 
     /** Adds to the taints whether DRBD's agents are about to remove them. */
-    public Taints withCause(List<NodeTaint> inTheWay, ClusterId site) {
-        return taints.withCause(inTheWay, site);
+    public Taints withCause(List<NodeTaint> blocking, ClusterId site) {
+        return taints.withCause(blocking, site);
     }
 
     /** Keys of the taints that DRBD's agents set. */

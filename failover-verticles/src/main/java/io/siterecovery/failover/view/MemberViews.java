@@ -16,7 +16,7 @@ import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.ObjectName;
+import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
@@ -159,7 +159,7 @@ final class MemberViews {
     }
 
     /** For a VM that may be in no group, and so has no remembered size. */
-    Demand demand(ClusterId cluster, ObjectName vm, VirtualMachineDefinition definition) {
+    Demand demand(ClusterId cluster, SiteObjectName vm, VirtualMachineDefinition definition) {
         Optional<PodSize> running =
                 sites.stream()
                         .flatMap(

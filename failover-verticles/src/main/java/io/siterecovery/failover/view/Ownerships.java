@@ -81,8 +81,8 @@ public final class Ownerships {
         return value.equals("stopped") ? DesiredPower.STOPPED : DesiredPower.RUNNING;
     }
 
-    private static String desiredStateValue(DesiredPower meant) {
-        return switch (meant) {
+    private static String desiredStateValue(DesiredPower pendingDesiredState) {
+        return switch (pendingDesiredState) {
             case RUNNING -> "running";
             case STOPPED -> "stopped";
         };

@@ -196,9 +196,9 @@ public final class SiteLiveness {
 
     /** The connections to a site, as the agents of the other site report them now. */
     private Links links(ClusterId site, ClusterId other, Instant now) {
-        Map<Run, LinkReport> told = linkReports(site, other);
+        Map<Run, LinkReport> reported = linkReports(site, other);
         List<LinkReport> latest =
-                told.entrySet().stream()
+                reported.entrySet().stream()
                         .filter(report -> counts(other, report.getKey(), now))
                         .map(Map.Entry::getValue)
                         .toList();
@@ -209,7 +209,7 @@ public final class SiteLiveness {
                 .flatMap(one -> one.cut().stream())
                 .max(Instant::compareTo)
                 .<Links>map(Links.Cut::new)
-                .orElseGet(() -> new Links.Unknown(lastReport(other, told.keySet())));
+                .orElseGet(() -> new Links.Unknown(lastReport(other, reported.keySet())));
     }
 
     private Optional<Instant> lastReport(ClusterId site, Set<Run> runs) {
@@ -246,7 +246,7 @@ public final class SiteLiveness {
         for (RoutedDrbdState report : view.drbdOf(other.name())) {
             for (Peer peer : report.state().peers()) {
                 if (nodes.isEmpty() ? mayBeOfSite(peer, others) : nodes.contains(peer.name())) {
-                    LinkReport told =
+                    LinkReport reported =
                             view.cutSince(report, peer)
                                     .map(since -> new LinkReport(false, false, Optional.of(since)))
                                     .orElseGet(
@@ -255,7 +255,7 @@ public final class SiteLiveness {
                                                             true,
                                                             peer.role().is(Role.PRIMARY),
                                                             Optional.empty()));
-                    byRun.merge(Run.of(report), told, LinkReport::and);
+                    byRun.merge(Run.of(report), reported, LinkReport::and);
                 }
             }
         }

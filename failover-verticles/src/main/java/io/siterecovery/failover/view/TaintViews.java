@@ -68,7 +68,7 @@ final class TaintViews {
 
     /** The taints that affect a group. Nodes are read only if one of them has such a taint. */
     DrbdTaints of(GroupId group, List<Site> sites, Replication replication) {
-        Map<ClusterId, List<NodeTaint>> inTheWay = new HashMap<>();
+        Map<ClusterId, List<NodeTaint>> blocking = new HashMap<>();
         Map<ClusterId, AffectedGroups> bystanders = new HashMap<>();
         for (Site site : sites) {
             List<NodeTaint> taints =
@@ -80,7 +80,7 @@ final class TaintViews {
                                     running(site))
                             : List.of();
             if (!taints.isEmpty()) {
-                inTheWay.put(site.cluster(), taints);
+                blocking.put(site.cluster(), taints);
                 Set<String> nodes =
                         taints.stream().map(NodeTaint::node).collect(Collectors.toSet());
                 bystanders.put(
@@ -89,20 +89,20 @@ final class TaintViews {
                                 .besides(group, site.cluster().name(), nodes));
             }
         }
-        return inTheWay.isEmpty()
+        return blocking.isEmpty()
                 ? DrbdTaints.NONE
                 : new DrbdTaints(
                         "Tolerate".equals(tenant.zone().taintPolicy()),
-                        inTheWay,
+                        blocking,
                         bystanders,
                         Set.of());
     }
 
-    Taints withCause(List<NodeTaint> inTheWay, ClusterId site) {
+    Taints withCause(List<NodeTaint> blocking, ClusterId site) {
         return Taints.observed(
-                inTheWay,
+                blocking,
                 TaintSafety.isCauseGone(
-                        inTheWay,
+                        blocking,
                         view.drbdOf(site.name()).stream().map(RoutedDrbdState::state).toList()));
     }
 

@@ -5,7 +5,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -43,7 +43,7 @@ public record UnprotectedVms(TenantView view, GroupViews views, Tenant tenant) {
                                         ((CustomResourceFact) test)
                                                 .spec()
                                                 .path("testNamespace")
-                                                .asText(CopyNames.DEFAULT_NAMESPACE))
+                                                .asText(CloneNames.DEFAULT_NAMESPACE))
                         .collect(Collectors.toSet());
         for (ClusterId site : views.sites()) {
             for (String namespace : view.namespaces(site.name(), ResourceKind.VIRTUAL_MACHINE)) {

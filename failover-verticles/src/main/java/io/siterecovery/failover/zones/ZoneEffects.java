@@ -113,15 +113,15 @@ public final class ZoneEffects {
     /**
      * Creates an automatic Failover. Its name is deterministic, so AlreadyExists counts as success.
      */
-    public Future<?> createFailover(GroupId group, StartFailover order) {
+    public Future<?> createFailover(GroupId group, StartFailover request) {
         FailoverSpec spec =
                 FailoverSpecBuilder.builder()
                         .protectionGroup(group.name())
                         .protectionGroupNamespace(group.namespace())
-                        .targetCluster(order.target().name())
+                        .targetCluster(request.target().name())
                         .failoverType("emergency")
                         .force(false)
-                        .reason(order.reason())
+                        .reason(request.reason())
                         .dryRun(false)
                         .cancel(false)
                         .build();
@@ -130,7 +130,7 @@ public final class ZoneEffects {
                         ports.quorum(),
                         ResourceKind.FAILOVER,
                         ports.tenant().namespace(),
-                        order.name(),
+                        request.name(),
                         Map.of(),
                         Map.of("spec", ResourceJson.write(spec))));
     }

@@ -326,10 +326,10 @@ public final class Zones implements Capability {
         return switch (evaluate(group)) {
             case Result.Nothing() -> Optional.empty();
             case Result.Requeue(Instant at) -> Optional.of(at);
-            case Result.StartFailover order ->
+            case Result.StartFailover request ->
                     plans.takes(group)
                             ? Optional.of(runtime.now().plus(RECHECK))
-                            : startFailover(group, order);
+                            : startFailover(group, request);
         };
     }
 
@@ -358,22 +358,22 @@ public final class Zones implements Capability {
                         now));
     }
 
-    private Optional<Instant> startFailover(GroupId group, Result.StartFailover order) {
-        var earlier = failovers.cached(order.name());
+    private Optional<Instant> startFailover(GroupId group, Result.StartFailover request) {
+        var earlier = failovers.cached(request.name());
         if (earlier.isPresent()) {
             boolean refused = "Failed".equals(earlier.get().status().state());
             if (refused) {
-                await(effects.deleteFailover(order.name(), earlier.get().meta().uid()));
+                await(effects.deleteFailover(request.name(), earlier.get().meta().uid()));
             }
             return Optional.of(runtime.now().plus(RECHECK));
         }
         LOG.atWarn()
                 .addKeyValue("tenant", runtime.tenant())
                 .addKeyValue("group", group)
-                .addKeyValue("failover", order.name())
-                .addKeyValue("reason", order.reason())
+                .addKeyValue("failover", request.name())
+                .addKeyValue("reason", request.reason())
                 .log("starting automatic failover");
-        await(effects.createFailover(group, order));
+        await(effects.createFailover(group, request));
         return Optional.empty();
     }
 

@@ -148,14 +148,14 @@ class DrbdRequestsTest extends GroupScene {
 
     @Test
     void nothing_is_sent_until_the_api_server_confirms_the_epoch() {
-        ObservedOwnership seen = observe().ownership().orElseThrow();
+        ObservedOwnership observed = observe().ownership().orElseThrow();
         stored =
                 Future.succeededFuture(
                         Optional.of(
                                 new ObservedOwnership(
-                                        seen.uid(),
-                                        seen.resourceVersion(),
-                                        seen.ownership().grant(TARGET))));
+                                        observed.uid(),
+                                        observed.resourceVersion(),
+                                        observed.ownership().grant(TARGET))));
         at(0);
         stored = Future.failedFuture("unreachable");
         at(4);

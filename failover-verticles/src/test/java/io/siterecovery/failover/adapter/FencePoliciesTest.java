@@ -116,8 +116,8 @@ class FencePoliciesTest {
     private int install(String... namespaces) {
         site.writes();
         FencePolicies policies = policies(namespaces);
-        List<String> places = namespaces.length == 0 ? null : List.of(namespaces);
-        assertThat(policies.install(site, places).succeeded()).isTrue();
+        List<String> locations = namespaces.length == 0 ? null : List.of(namespaces);
+        assertThat(policies.install(site, locations).succeeded()).isTrue();
         assertThat(policies.isEnforced(SOURCE)).contains(true);
         return site.writes();
     }

@@ -34,8 +34,8 @@ public final class InMemoryCluster implements KubernetesApi {
     private final Set<String> denied = new HashSet<>();
     private final Set<ResourceKind> unreadable = new HashSet<>();
     private final Set<ResourceKind> unserved = new HashSet<>();
-    private final List<String> orders = new ArrayList<>();
-    private boolean refusesOrders;
+    private final List<String> requests = new ArrayList<>();
+    private boolean refusesRequests;
     private int writes;
     private int reads;
     private Function<ServiceRequest, Future<ServiceAnswer>> service =
@@ -75,25 +75,25 @@ public final class InMemoryCluster implements KubernetesApi {
     }
 
     /** The calls that were not about an object, in order. */
-    public List<String> orders() {
-        return orders;
+    public List<String> requests() {
+        return requests;
     }
 
-    public void refuseOrders() {
-        refusesOrders = true;
+    public void refuseRequests() {
+        refusesRequests = true;
     }
 
     @Override
-    public Future<Void> put(String path, ObjectNode order) {
-        orders.add(path.replaceFirst(".*/(?=.*/)", ""));
-        return refusesOrders
+    public Future<Void> put(String path, ObjectNode request) {
+        requests.add(path.replaceFirst(".*/(?=.*/)", ""));
+        return refusesRequests
                 ? Future.failedFuture(new KubernetesFailure(Reason.OTHER, 500, "no agent"))
                 : Future.succeededFuture();
     }
 
     @Override
     public Future<Void> endPod(String namespace, String named, String uid) {
-        orders.add("end " + named + " " + uid);
+        requests.add("end " + named + " " + uid);
         return Future.succeededFuture();
     }
 
@@ -183,7 +183,7 @@ public final class InMemoryCluster implements KubernetesApi {
 
     @Override
     public Watch follow(
-            ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
+            ResourceKind kind, @Nullable String namespace, Selector selector, Follower handler) {
         return () -> {};
     }
 

@@ -156,11 +156,11 @@ class MissedDeletionsTest {
     @Test
     void the_removal_of_the_last_finalizer() {
         FactKey at = new FactKey(FactKey.QUORUM, TEST_FAILOVER.qualified(), home, "drill");
-        var answer = ResponseFacts.object(TEST_FAILOVER, home, "drill", Map.of(), Map.of());
-        answer.getMetadata().setUid("u");
-        answer.getMetadata().setResourceVersion("2");
-        answer.getMetadata().setDeletionTimestamp("2026-01-01T12:00:00Z");
-        forgets(at, RESOURCE, () -> ResponseFacts.store(view, at, answer));
+        var response = ResponseFacts.object(TEST_FAILOVER, home, "drill", Map.of(), Map.of());
+        response.getMetadata().setUid("u");
+        response.getMetadata().setResourceVersion("2");
+        response.getMetadata().setDeletionTimestamp("2026-01-01T12:00:00Z");
+        forgets(at, RESOURCE, () -> ResponseFacts.store(view, at, response));
     }
 
     /** An API server that starts does not know custom resources for a moment. */

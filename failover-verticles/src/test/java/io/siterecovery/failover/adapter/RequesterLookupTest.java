@@ -44,7 +44,7 @@ class RequesterLookupTest {
                         cluster("west"),
                         SampleServices.answering(EventWriter.class, (_, _) -> null),
                         new ManualTime(Instant.EPOCH));
-        CustomResourceFact order =
+        CustomResourceFact request =
                 new CustomResourceFact(
                         new ObjectMeta(
                                 "uid",
@@ -63,20 +63,20 @@ class RequesterLookupTest {
                                         Map.of("protectionGroup", "web", "targetCluster", "west")),
                         ResourceJson.mapper().createObjectNode());
         RequesterLookup orderers = new RequesterLookup(ports, view, ResourceKind.FAILOVER);
-        ObjectRef place =
+        ObjectRef ref =
                 new ObjectRef(
                         FactKey.QUORUM,
                         ResourceKind.FAILOVER,
                         tenant.namespace(),
                         "east.shop.move");
-        orderers.awaitOf(place, order);
+        orderers.awaitOf(ref, request);
         assertThat(asked).containsExactly("east", "quorum");
 
         asked.clear();
         view.apply(
                 FactKey.reachability("east"),
                 new ReachabilityFact(false, true, Instant.EPOCH, "east", ""));
-        orderers.awaitOf(place, order);
+        orderers.awaitOf(ref, request);
         assertThat(asked).containsExactly("quorum");
     }
 

@@ -44,14 +44,14 @@ class StartRequestsTest {
         return Future.failedFuture(new KubernetesFailure(reason, 0, "refused"));
     }
 
-    private static List<Object> calls(Future<Void> answer) {
+    private static List<Object> calls(Future<Void> result) {
         List<Object> calls = new ArrayList<>();
         KubernetesApi cluster =
                 SampleServices.answering(
                         KubernetesApi.class,
                         (_, arguments) -> {
                             calls.add(arguments[0]);
-                            return answer;
+                            return result;
                         });
         Future<Void> started =
                 StartRequests.send(

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.definitions;
 
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.ConfigurationFact;
@@ -91,10 +91,10 @@ class DefinitionOrderTest {
                 Ownership.unclaimed()
                         .takenBy("us")
                         .ownedBy(HERE)
-                        .close(HERE, THERE, plan().lock(), plan().historyEntry())
+                        .close(HERE, THERE, accepted().lock(), accepted().historyEntry())
                         .grant(THERE, Set.of("web"));
         GroupObservation observed =
-                seen(
+                observed(
                         Optional.of(new ObservedOwnership("o", "1", there)),
                         member("web", "web-disk", Optional.empty(), null),
                         member("db", "db-disk", Optional.empty(), null));
@@ -124,10 +124,11 @@ class DefinitionOrderTest {
 
     private List<List<DefinitionPair>> pairs(Member... members) {
         return DefinitionPairs.of(
-                view, seen(Optional.empty(), members), new Direction(HERE, THERE), List.of());
+                view, observed(Optional.empty(), members), new Direction(HERE, THERE), List.of());
     }
 
-    private static GroupObservation seen(Optional<ObservedOwnership> ownership, Member... members) {
+    private static GroupObservation observed(
+            Optional<ObservedOwnership> ownership, Member... members) {
         Site site =
                 new Site(
                         HERE,

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DefinitionPairsTest {
 
-    private static final Direction WAY =
+    private static final Direction DIRECTION =
             new Direction(new ClusterId("east"), new ClusterId("west"));
     private static final ObjectMeta META =
             new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of());
@@ -250,7 +250,8 @@ class DefinitionPairsTest {
                 .isEqualTo(needed);
         assertThat(observed.replication().omitted()).hasSize(omitted ? 1 : 0);
         var standby =
-                new StandbyObjects(view, views(), observed, new SyncCache(WAY, true, 1), "vm");
+                new StandbyObjects(
+                        view, views(), observed, new SyncCache(DIRECTION, true, 1), "vm");
         var pvc = new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, "shop", "new");
         assertThat(standby.replacesDisk() || standby.isAvailable(pvc)).isEqualTo(synced);
     }
@@ -279,7 +280,7 @@ class DefinitionPairsTest {
     }
 
     private boolean awaitsVolume() {
-        return DefinitionPairs.awaitsVolume(view, WAY, pair("PersistentVolumeClaim disk"));
+        return DefinitionPairs.awaitsVolume(view, DIRECTION, pair("PersistentVolumeClaim disk"));
     }
 
     private DefinitionPair pair(String id) {
@@ -287,7 +288,7 @@ class DefinitionPairsTest {
     }
 
     private List<DefinitionPair> pairs() {
-        return DefinitionPairs.of(view, observed(), WAY, List.of()).stream()
+        return DefinitionPairs.of(view, observed(), DIRECTION, List.of()).stream()
                 .flatMap(List::stream)
                 .toList();
     }

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A user of the namespace {@code shop} names volumes and networks that are not its own. */
 class ForeignReferencesTest {
 
-    private static final Direction WAY =
+    private static final Direction DIRECTION =
             new Direction(new ClusterId("east"), new ClusterId("west"));
     private static final ObjectMeta META =
             new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of());
@@ -118,7 +118,7 @@ class ForeignReferencesTest {
         assertThat(disk().pv()).isEmpty();
         assertThat(disk().attachments()).isEmpty();
         assertThat(disk().pvc().map(PersistentVolumeClaimFact::volumeName)).isEmpty();
-        assertThat(seen().replication().volumes().getFirst().resource()).isEmpty();
+        assertThat(observed().replication().volumes().getFirst().resource()).isEmpty();
     }
 
     @Test
@@ -151,9 +151,9 @@ class ForeignReferencesTest {
     @Test
     void a_network_of_another_namespace_must_exist_at_the_standby_site() {
         east.create(NETWORK, lan());
-        assertThat(networks.check(seen(), WAY, List.of()).recheckAt()).isEmpty();
+        assertThat(networks.check(observed(), DIRECTION, List.of()).recheckAt()).isEmpty();
         vm(List.of(), need(NETWORK, "shop", "own"), need(NETWORK, "infra", "lan"));
-        List<SyncProblem> missing = networks.check(seen(), WAY, List.of()).missing();
+        List<SyncProblem> missing = networks.check(observed(), DIRECTION, List.of()).missing();
         assertThat(missing).allMatch(SyncProblem::prevents);
         assertThat(missing.stream().map(SyncResult::described))
                 .containsExactly(
@@ -162,13 +162,13 @@ class ForeignReferencesTest {
                                 + " administrator to create it there");
 
         west.create(NETWORK, lan());
-        SharedNetworks.Result found = networks.check(seen(), WAY, missing);
+        SharedNetworks.Result found = networks.check(observed(), DIRECTION, missing);
         assertThat(found.missing()).isEmpty();
         assertThat(found.recheckAt()).contains(Instant.EPOCH.plus(SharedNetworks.RECHECK));
 
         west.hide(NETWORK);
-        assertThat(networks.check(seen(), WAY, missing).missing()).isEqualTo(missing);
-        assertThat(networks.check(seen(), WAY, List.of()).missing()).isEmpty();
+        assertThat(networks.check(observed(), DIRECTION, missing).missing()).isEqualTo(missing);
+        assertThat(networks.check(observed(), DIRECTION, List.of()).missing()).isEmpty();
     }
 
     @Test
@@ -176,7 +176,7 @@ class ForeignReferencesTest {
         vm(List.of(), need(NETWORK, "infra", "lan"));
         west.create(NETWORK, lan());
 
-        assertThat(networks.check(seen(), WAY, List.of()).missing())
+        assertThat(networks.check(observed(), DIRECTION, List.of()).missing())
                 .singleElement()
                 .matches(finding -> !finding.prevents())
                 .extracting(SyncResult::described)
@@ -191,17 +191,23 @@ class ForeignReferencesTest {
     }
 
     private List<String> copied() {
-        return DefinitionPairs.of(view, seen(), WAY, List.of()).stream()
+        return DefinitionPairs.of(view, observed(), DIRECTION, List.of()).stream()
                 .flatMap(List::stream)
                 .map(pair -> pair.id().toString())
                 .toList();
     }
 
     private Disk disk() {
-        return seen().site(WAY.from()).orElseThrow().members().getFirst().disks().getFirst();
+        return observed()
+                .site(DIRECTION.from())
+                .orElseThrow()
+                .members()
+                .getFirst()
+                .disks()
+                .getFirst();
     }
 
-    private GroupObservation seen() {
+    private GroupObservation observed() {
         return new GroupViews(
                         view,
                         SampleTenant.between("east", "west"),

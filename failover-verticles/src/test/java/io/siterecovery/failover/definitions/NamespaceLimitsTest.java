@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 class NamespaceLimitsTest {
 
     private static final GroupId GROUP = new GroupId("shop", "web");
-    private static final Direction WAY =
+    private static final Direction DIRECTION =
             new Direction(new ClusterId("east"), new ClusterId("west"));
     private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -176,9 +176,10 @@ class NamespaceLimitsTest {
                                 _ -> Optional.empty(),
                                 _ -> SyncResult.NONE)
                         .observe(GROUP, "us", Instant.EPOCH.plus(after));
-        Usage usage = Usage.UNREAD.withQuotas(Map.of("shop", limits.remaining(observed, WAY.to())));
+        Usage usage =
+                Usage.UNREAD.withQuotas(Map.of("shop", limits.remaining(observed, DIRECTION.to())));
         return new GroupFit(observed)
-                .check(WAY.to(), usage).obstacles().stream().map(Obstacle::detail).toList();
+                .check(DIRECTION.to(), usage).obstacles().stream().map(Obstacle::detail).toList();
     }
 
     private static ObjectMeta meta() {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class PodAffinityCheckTest {
 
     private static final GroupId GROUP = new GroupId("shop", "web");
-    private static final Direction WAY =
+    private static final Direction DIRECTION =
             new Direction(new ClusterId("east"), new ClusterId("west"));
 
     private final TenantView view = new TenantView(_ -> {});
@@ -94,7 +94,7 @@ class PodAffinityCheckTest {
                                 _ -> Optional.empty(),
                                 _ -> SyncResult.NONE)
                         .observe(GROUP, "us", Instant.EPOCH.plus(Duration.ofSeconds(second))),
-                WAY);
+                DIRECTION);
     }
 
     private void group() throws Exception {

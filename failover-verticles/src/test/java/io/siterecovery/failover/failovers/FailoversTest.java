@@ -13,13 +13,13 @@ import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
 import io.siterecovery.failover.core.failover.Decision;
-import io.siterecovery.failover.core.failover.FailoverPlan;
-import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.FailoverStep;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -53,8 +53,8 @@ class FailoversTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final GroupId GROUP = new GroupId("shop", "web");
-    private static final FailoverPlan PLAN =
-            new FailoverPlan(
+    private static final AcceptedFailover PLAN =
+            new AcceptedFailover(
                     "uid",
                     "move",
                     "quorum/dr-prod",
@@ -65,7 +65,7 @@ class FailoversTest {
                     Kind.PLANNED,
                     false,
                     NOW,
-                    Limits.DEFAULT);
+                    FailoverTimeouts.DEFAULT);
 
     /** The decision when the fence is in force. */
     private static final Decision FENCED =
@@ -90,10 +90,10 @@ class FailoversTest {
 
     @Test
     void vms_are_not_stopped_before_that_step_is_stored() {
-        CustomResourceFact order = requestThatClosedItsGroup();
+        CustomResourceFact request = requestThatClosedItsGroup();
         new FailoverStore(services.store(TypedKind.FAILOVER))
                 .store(
-                        new FailoverRecords(services.tenant()).read("move", order),
+                        new FailoverRecords(services.tenant()).read("move", request),
                         new Closing(PLAN, NOW.plusSeconds(60)),
                         Progress.NONE,
                         NOW);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class FieldManagerLookupTest {
 
     @Test
-    void the_program_that_wrote_force_is_meant_and_not_who_wrote_last() throws Exception {
+    void names_the_program_that_wrote_force_and_not_the_last_writer() throws Exception {
         assertThat(whoForced("{\"f:spec\": {\"f:force\": {}}}")).isEqualTo("kubectl-create");
         assertThat(whoForced("{\"f:spec\": {\"f:reason\": {}}}")).isEqualTo("nobody");
     }

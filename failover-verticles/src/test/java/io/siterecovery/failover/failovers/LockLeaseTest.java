@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.EventHeaders;
@@ -64,23 +64,23 @@ class LockLeaseTest {
                                             .close(
                                                     SOURCE,
                                                     TARGET,
-                                                    plan().lock(),
-                                                    plan().historyEntry()))
+                                                    accepted().lock(),
+                                                    accepted().historyEntry()))
                             .result());
 
     @Test
     void the_lock_is_shown_beside_the_group_and_goes_with_the_operation() {
-        leases.publish(plan(), held);
+        leases.publish(accepted(), held);
         for (InMemoryCluster site : List.of(source, target)) {
             assertThat(site.kept(ResourceKind.LEASE, IN_GROUP))
                     .hasValueSatisfying(
                             lease ->
                                     assertThat(InMemoryCluster.text(lease, "/spec/holderIdentity"))
-                                            .isEqualTo("failover-controller-" + plan().uid()));
+                                            .isEqualTo("failover-controller-" + accepted().uid()));
         }
         assertThat(quorum.kept(ResourceKind.LEASE, "dr-prod/failover-lock-production.web-tier"))
                 .isPresent();
-        leases.delete(GROUP, plan().uid());
+        leases.delete(GROUP, accepted().uid());
         assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isEmpty();
     }
 
@@ -88,7 +88,7 @@ class LockLeaseTest {
     void the_lease_of_a_long_operation_never_expires() {
         for (int seconds = 0; seconds < 1000; seconds += 60) {
             now = NOW.plusSeconds(seconds);
-            leases.publish(plan(), held);
+            leases.publish(accepted(), held);
             var lease = source.kept(ResourceKind.LEASE, IN_GROUP).orElseThrow();
             Instant renewed = Instant.parse(InMemoryCluster.text(lease, "/spec/renewTime"));
             long lasts = Long.parseLong(InMemoryCluster.text(lease, "/spec/leaseDurationSeconds"));
@@ -99,9 +99,9 @@ class LockLeaseTest {
 
     @Test
     void a_lease_on_an_unreachable_site_is_deleted_when_it_recovers() {
-        leases.publish(plan(), held);
+        leases.publish(accepted(), held);
         silent.add(SOURCE.name());
-        leases.delete(GROUP, plan().uid());
+        leases.delete(GROUP, accepted().uid());
         leases.deleteLeftovers();
         assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isPresent();
         silent.clear();

@@ -248,11 +248,11 @@ class GroupStatusesTest {
     }
 
     private static <T> T answering(
-            Class<T> type, BiFunction<String, Object[], @Nullable Object> answer) {
+            Class<T> type, BiFunction<String, Object[], @Nullable Object> handler) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (_, method, arguments) -> answer.apply(method.getName(), arguments)));
+                        (_, method, arguments) -> handler.apply(method.getName(), arguments)));
     }
 }

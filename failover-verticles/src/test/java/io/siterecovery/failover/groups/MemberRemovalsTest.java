@@ -114,8 +114,9 @@ class MemberRemovalsTest {
         return new FactKey(site, ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "old");
     }
 
-    private void machine(String site, Map<String, String> notes, @Nullable Instant deleted) {
-        Map<String, String> annotations = new HashMap<>(notes);
+    private void machine(
+            String site, Map<String, String> newAnnotations, @Nullable Instant deleted) {
+        Map<String, String> annotations = new HashMap<>(newAnnotations);
         annotations.put(ApiGroups.CLAIM, HELD.fencingToken("prod", GROUP).toString());
         view.apply(
                 vm(site),

@@ -38,7 +38,7 @@ class NewGroupLimiterTest {
     }
 
     @Test
-    void a_group_that_was_deleted_while_it_waited_takes_no_place() {
+    void a_group_that_was_deleted_while_it_waited_takes_no_permit() {
         fill();
         limiter.tryAcquire(group("deleted"), NOON);
         limiter.tryAcquire(group("late"), NOON);

@@ -23,7 +23,7 @@ class QuiescedGuestsTest {
     @Test
     void the_launcher_is_ended_once_file_systems_are_frozen_and_the_vm_is_halted() {
         assertThat(stop(Future.succeededFuture()).succeeded()).isTrue();
-        assertThat(cluster.orders()).containsExactly("db/freeze", "halt", "end launcher-1 uid-1");
+        assertThat(cluster.requests()).containsExactly("db/freeze", "halt", "end launcher-1 uid-1");
         assertThat(cluster.list(ResourceKind.EVENT, "shop", null).result())
                 .extracting(event -> InMemoryCluster.text(event, "/message"))
                 .singleElement()
@@ -33,9 +33,9 @@ class QuiescedGuestsTest {
 
     @Test
     void a_guest_whose_agent_does_not_freeze_shuts_down_normally() {
-        cluster.refuseOrders();
+        cluster.refuseRequests();
         assertThat(stop(Future.succeededFuture()).succeeded()).isTrue();
-        assertThat(cluster.orders())
+        assertThat(cluster.requests())
                 .containsExactly(
                         "db/freeze",
                         "halt",
@@ -47,7 +47,7 @@ class QuiescedGuestsTest {
         Future<Void> changed =
                 Future.failedFuture(new KubernetesFailure(Reason.CONFLICT, 409, "changed"));
         assertThat(stop(changed).failed()).as("decided again").isTrue();
-        assertThat(cluster.orders()).containsExactly("db/freeze", "halt", "db/unfreeze");
+        assertThat(cluster.requests()).containsExactly("db/freeze", "halt", "db/unfreeze");
     }
 
     private Future<Void> stop(Future<Void> halted) {
@@ -64,9 +64,9 @@ class QuiescedGuestsTest {
                 "db",
                 Map.of("launcher-1", "uid-1"),
                 () -> {
-                    cluster.orders().add("halt");
+                    cluster.requests().add("halt");
                     return halted;
                 },
-                fallback -> cluster.orders().add(fallback.message()));
+                fallback -> cluster.requests().add(fallback.message()));
     }
 }

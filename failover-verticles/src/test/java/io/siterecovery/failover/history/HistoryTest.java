@@ -100,7 +100,7 @@ class HistoryTest {
                     web-failover-260101-120000 | ownerReferences: [{kind: Plan, name: a}] | false
                     web-failover-260101-120000 | finalizers: [siterecovery.trilio.io/cleanup] | false
                     """)
-    void what_a_tool_could_create_again_stays_with_its_operation(
+    void a_request_that_a_tool_could_recreate_stays_with_its_operation(
             String name, String metadata, boolean deleted) throws Exception {
         request(name, metadata, COMPLETED);
         request("new", CREATED, COMPLETED);

@@ -47,13 +47,13 @@ class TenantMetricsTest {
     void a_group_counts_once_with_the_status_at_its_active_site() {
         TenantMetrics prod = figures("prod");
         assertThat(groups("prod", "Active")).isZero();
-        tell(prod, "cluster1", "web", "{}");
+        report(prod, "cluster1", "web", "{}");
         assertThat(groups("prod", "unknown")).isEqualTo(1);
-        tell(prod, "cluster1", "web", status("Active", "Healthy", "cluster1", 0, null));
-        tell(prod, "cluster2", "web", status("Failed", "Unknown", "cluster1", 7, null));
-        tell(prod, "cluster1", "db", status("Failed", "Degraded", "cluster2", 0, null));
-        tell(prod, "cluster2", "db", status("Active", "Degraded", "cluster2", 64, null));
-        tell(prod, FactKey.QUORUM, "hub", status("Failed", "Unknown", "", 1, null));
+        report(prod, "cluster1", "web", status("Active", "Healthy", "cluster1", 0, null));
+        report(prod, "cluster2", "web", status("Failed", "Unknown", "cluster1", 7, null));
+        report(prod, "cluster1", "db", status("Failed", "Degraded", "cluster2", 0, null));
+        report(prod, "cluster2", "db", status("Active", "Degraded", "cluster2", 64, null));
+        report(prod, FactKey.QUORUM, "hub", status("Failed", "Unknown", "", 1, null));
         assertThat(groups("prod", "Active")).isEqualTo(2);
         assertThat(groups("prod", "Failed")).isZero();
         assertThat(groups("prod", "unknown")).isZero();
@@ -63,8 +63,8 @@ class TenantMetricsTest {
                 .isEqualTo(1);
         assertThat(value("site_recovery_data_at_risk_bytes", "prod")).isEqualTo(64);
 
-        tell(prod, "cluster2", "db", null);
-        tell(prod, "cluster1", "db", null);
+        report(prod, "cluster2", "db", null);
+        report(prod, "cluster1", "db", null);
         assertThat(groups("prod", "Active")).isEqualTo(1);
         assertThat(value("site_recovery_data_at_risk_bytes", "prod")).isZero();
     }
@@ -73,14 +73,14 @@ class TenantMetricsTest {
     void lag_is_that_of_the_group_that_is_furthest_behind() {
         TenantMetrics prod = figures("prod");
         assertThat(value("site_recovery_data_at_risk_seconds", "prod")).isZero();
-        tell(prod, "cluster1", "a", status("Active", "Degraded", "cluster1", 8, ago(10)));
-        tell(prod, "cluster1", "b", status("Active", "Degraded", "cluster1", 16, ago(300)));
-        tell(prod, "cluster1", "c", status("Active", "Healthy", "cluster1", 0, null));
-        tell(prod, "cluster1", "d", status("Active", "Healthy", "cluster1", 0, "never"));
+        report(prod, "cluster1", "a", status("Active", "Degraded", "cluster1", 8, ago(10)));
+        report(prod, "cluster1", "b", status("Active", "Degraded", "cluster1", 16, ago(300)));
+        report(prod, "cluster1", "c", status("Active", "Healthy", "cluster1", 0, null));
+        report(prod, "cluster1", "d", status("Active", "Healthy", "cluster1", 0, "never"));
         assertThat(value("site_recovery_data_at_risk_seconds", "prod")).isEqualTo(300);
         assertThat(value("site_recovery_all_data_at_risk_seconds")).isEqualTo(300);
         assertThat(value("site_recovery_data_at_risk_bytes", "prod")).isEqualTo(24);
-        tell(prod, "cluster1", "b", status("Active", "Healthy", "cluster1", 0, null));
+        report(prod, "cluster1", "b", status("Active", "Healthy", "cluster1", 0, null));
         assertThat(value("site_recovery_data_at_risk_seconds", "prod")).isEqualTo(10);
     }
 
@@ -93,12 +93,12 @@ class TenantMetricsTest {
                  "conditions": [{"type": "ReadyForEmergency", "status": "True", "reason": "%s"},
                    {"type": "ToleratesStandbyLoss", "status": "%s", "reason": "%s"}]}
                 """;
-        tell(
+        report(
                 prod,
                 "cluster1",
                 "web",
                 status.formatted(false, "Unattended", "False", "ProductionFreezes"));
-        tell(
+        report(
                 prod,
                 "cluster2",
                 "web",
@@ -158,14 +158,14 @@ class TenantMetricsTest {
         TenantMetrics prod = figures("prod");
         TenantMetrics staging = figures("staging");
         for (TenantMetrics one : all) {
-            tell(one, "cluster1", "web", status("Active", "Healthy", "cluster1", 8, null));
+            report(one, "cluster1", "web", status("Active", "Healthy", "cluster1", 8, null));
             failover(one, "one", "{}", ended("Completed", NOW.toString()));
         }
         assertThat(value("site_recovery_all_groups", null, "state", "Active")).isEqualTo(2);
         assertThat(value("site_recovery_all_data_at_risk_bytes")).isEqualTo(16);
 
         prod.close();
-        tell(prod, "cluster1", "db", status("Active", "Healthy", "cluster1", 8, null));
+        report(prod, "cluster1", "db", status("Active", "Healthy", "cluster1", 8, null));
         failover(prod, "late", "{}", ended("Completed", NOW.toString()));
         assertThat(registry.getMeters())
                 .extracting(Meter::getId)
@@ -195,7 +195,7 @@ class TenantMetricsTest {
         int before = registry.getMeters().size();
         for (int i = 0; i < 2_000; i++) {
             String word = "word " + i;
-            tell(prod, "cluster1", word, status(word, word, "cluster1", 1, null));
+            report(prod, "cluster1", word, status(word, word, "cluster1", 1, null));
             failover(
                     prod,
                     word,
@@ -227,7 +227,7 @@ class TenantMetricsTest {
         }
     }
 
-    private static void tell(
+    private static void report(
             TenantMetrics figures, String cluster, String group, @Nullable String status) {
         FactKey key =
                 new FactKey(cluster, ResourceKind.PROTECTION_GROUP.qualified(), "shop", group);

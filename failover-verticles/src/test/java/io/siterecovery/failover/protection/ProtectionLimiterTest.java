@@ -22,7 +22,7 @@ class ProtectionLimiterTest {
     /** The order in which requests are reconciled does not matter. */
     @Test
     void of_fifty_requests_the_four_oldest_are_copied() {
-        List<Request> all = new ArrayList<>();
+        List<ObservedRequest> all = new ArrayList<>();
         for (int i = 50; i > 0; i--) {
             all.add(request(i, "Validating", null));
         }
@@ -33,24 +33,24 @@ class ProtectionLimiterTest {
                                                 new ProtectionLimiter(all, _ -> false, NOW)
                                                         .copyWaits(r)
                                                         .isEmpty()))
-                .extracting(Request::name)
+                .extracting(ObservedRequest::name)
                 .containsExactlyInAnyOrder("r1", "r2", "r3", "r4");
     }
 
     @Test
     void a_request_that_failed_or_has_its_copy_holds_up_no_other() {
-        List<Request> all = new ArrayList<>();
+        List<ObservedRequest> all = new ArrayList<>();
         List.of("Failed", "Protected", "ReadyToActivate", "Activating", "Syncing")
                 .forEach(phase -> all.add(request(all.size() + 1, phase, null)));
-        Request last = request(9, "Validating", null);
+        ObservedRequest last = request(9, "Validating", null);
         all.add(last);
         assertThat(new ProtectionLimiter(all, _ -> false, NOW).copyWaits(last)).isEmpty();
     }
 
     @Test
     void vms_are_restarted_one_after_the_other_in_the_order_of_their_requests() {
-        Request older = request(1, "ReadyToActivate", null);
-        Request younger = request(2, "ReadyToActivate", null);
+        ObservedRequest older = request(1, "ReadyToActivate", null);
+        ObservedRequest younger = request(2, "ReadyToActivate", null);
         assertThat(waits(older, younger)).isFalse();
         assertThat(waits(younger, older)).isTrue();
         assertThat(waits(older, request(3, "Activating", "CuttingOver"))).isTrue();
@@ -59,8 +59,8 @@ class ProtectionLimiterTest {
     /** If VMs do not start on their new disks, only one may be down. */
     @Test
     void the_next_vm_stays_up_until_the_one_before_runs() {
-        Request next = request(1, "ReadyToActivate", null);
-        Request starting = request(3, "Activating", "StartingVM");
+        ObservedRequest next = request(1, "ReadyToActivate", null);
+        ObservedRequest starting = request(3, "Activating", "StartingVM");
         assertThat(new ProtectionLimiter(List.of(starting), _ -> true, NOW).restartWaits(next))
                 .hasValueSatisfying(words -> assertThat(words).contains("r3"));
         assertThat(new ProtectionLimiter(List.of(starting), _ -> false, NOW).restartWaits(next))
@@ -77,7 +77,7 @@ class ProtectionLimiterTest {
 
     @Test
     void vms_that_are_not_protected_any_more_are_restarted_one_after_the_other_too() {
-        Request own = deleted(request(2, "Protected", null));
+        ObservedRequest own = deleted(request(2, "Protected", null));
         assertThat(waits(own, deleted(request(1, "Protected", null)))).isFalse();
         assertThat(waits(own, deleted(request(3, "Protected", "Releasing")))).isTrue();
         assertThat(waits(own, request(3, "Activating", "StoppingVM"))).isTrue();
@@ -91,7 +91,7 @@ class ProtectionLimiterTest {
     /** A VM of a lost cluster stays down until the cluster returns. */
     @Test
     void a_vm_does_not_wait_for_one_of_the_other_cluster() {
-        Request own = deleted(at("cluster2", request(2, "Protected", null)));
+        ObservedRequest own = deleted(at("cluster2", request(2, "Protected", null)));
         assertThat(waits(own, at("cluster1", request(1, "Protected", "Releasing")))).isFalse();
         assertThat(waits(own, at("cluster2", request(1, "Protected", "Releasing")))).isTrue();
     }
@@ -99,13 +99,13 @@ class ProtectionLimiterTest {
     /** Both decisions are being written, and the view shows neither of them. */
     @Test
     void two_requests_that_are_ready_at_once_do_not_both_stop_their_vms() {
-        List<Request> stored = new ArrayList<>();
+        List<ObservedRequest> stored = new ArrayList<>();
         RestartLock lock = new RestartLock();
-        Request younger = request(2, "ReadyToActivate", null);
-        Request older = request(1, "ReadyToActivate", null);
+        ObservedRequest younger = request(2, "ReadyToActivate", null);
+        ObservedRequest older = request(1, "ReadyToActivate", null);
         boolean first =
                 lock.tryStore(
-                        () -> !waits(younger, stored.toArray(Request[]::new)),
+                        () -> !waits(younger, stored.toArray(ObservedRequest[]::new)),
                         () -> {
                             assertThat(lock.tryStore(() -> true, () -> stored.add(older)))
                                     .isFalse();
@@ -114,7 +114,7 @@ class ProtectionLimiterTest {
         assertThat(first).isTrue();
         assertThat(
                         lock.tryStore(
-                                () -> !waits(older, stored.toArray(Request[]::new)),
+                                () -> !waits(older, stored.toArray(ObservedRequest[]::new)),
                                 () -> stored.add(older)))
                 .isFalse();
         assertThat(stored).hasSize(1);
@@ -123,10 +123,10 @@ class ProtectionLimiterTest {
     /** For example, a request with a wrong cluster must not keep the correct one from the VM. */
     @Test
     void a_vm_is_left_to_the_request_that_has_begun_or_else_to_the_older_one() {
-        Request refused = named("first", request(1, "Failed", null));
-        Request older = named("first", request(1, "Validating", null));
-        Request younger = named("second", request(2, "Validating", null));
-        Request begun = begun(younger);
+        ObservedRequest refused = named("first", request(1, "Failed", null));
+        ObservedRequest older = named("first", request(1, "Validating", null));
+        ObservedRequest younger = named("second", request(2, "Validating", null));
+        ObservedRequest begun = begun(younger);
         assertThat(younger.yieldsTo(refused)).isFalse();
         assertThat(younger.yieldsTo(older)).isTrue();
         assertThat(older.yieldsTo(younger)).isFalse();
@@ -137,8 +137,8 @@ class ProtectionLimiterTest {
     /** The same event made both refused requests possible. */
     @Test
     void of_two_requests_that_have_begun_at_once_the_older_one_goes_on() {
-        Request older = begun(named("first", request(1, "CreatingDRBD", null)));
-        Request younger = begun(named("second", request(2, "CreatingDRBD", null)));
+        ObservedRequest older = begun(named("first", request(1, "CreatingDRBD", null)));
+        ObservedRequest younger = begun(named("second", request(2, "CreatingDRBD", null)));
         assertThat(older.yieldsTo(younger)).isFalse();
         assertThat(younger.yieldsTo(older)).isTrue();
         assertThat(older.yieldsTo(begun(named("second", request(2, "Syncing", null)))))
@@ -146,36 +146,36 @@ class ProtectionLimiterTest {
                 .isTrue();
     }
 
-    private static Request begun(Request request) {
-        return new Request(
+    private static ObservedRequest begun(ObservedRequest request) {
+        return new ObservedRequest(
                 request.name(),
                 request.fact(),
                 request.spec(),
                 request.status().withDisks(List.of(new Disk("root", "root", null))));
     }
 
-    private static Request named(String name, Request request) {
-        return new Request(
+    private static ObservedRequest named(String name, ObservedRequest request) {
+        return new ObservedRequest(
                 name,
                 request.fact(),
                 new ProtectionRequestSpec("vm", "ns", "cluster1"),
                 request.status());
     }
 
-    private static boolean waits(Request own, Request... others) {
+    private static boolean waits(ObservedRequest own, ObservedRequest... others) {
         return new ProtectionLimiter(List.of(others), _ -> false, NOW)
                 .restartWaits(own)
                 .isPresent();
     }
 
-    private static Request at(String cluster, Request request) {
-        return new Request(
+    private static ObservedRequest at(String cluster, ObservedRequest request) {
+        return new ObservedRequest(
                 request.name(), request.fact(), request.spec(), request.status().at(cluster));
     }
 
-    private static Request deleted(Request request) {
+    private static ObservedRequest deleted(ObservedRequest request) {
         ObjectMeta meta = request.fact().meta();
-        return new Request(
+        return new ObservedRequest(
                 request.name(),
                 new CustomResourceFact(
                         new ObjectMeta(
@@ -187,10 +187,10 @@ class ProtectionLimiterTest {
                 request.status());
     }
 
-    private static Request request(int age, String phase, @Nullable String step) {
+    private static ObservedRequest request(int age, String phase, @Nullable String step) {
         String name = "r" + age;
         Instant created = Instant.EPOCH.plusSeconds(age);
-        return new Request(
+        return new ObservedRequest(
                 name,
                 new CustomResourceFact(
                         new ObjectMeta(name, "1", 1, created, null, Map.of()),

@@ -49,7 +49,7 @@ class ProtectionObserverTest {
                         new ManualTime(Instant.EPOCH));
         return new ProtectionObserver(services.ports(), view, services.views())
                 .isStarting(
-                        new Request(
+                        new ObservedRequest(
                                 "order",
                                 new CustomResourceFact(
                                         meta(),

@@ -101,7 +101,7 @@ class RestoredClustersTest {
     }
 
     @Test
-    void what_the_view_learns_during_the_list_stays() {
+    void facts_that_arrive_during_the_list_are_kept() {
         view.apply(VM, vm("20"));
         view.apply(VM, vm("10"));
         var asked = view.overtaken(VMS).getFirst();

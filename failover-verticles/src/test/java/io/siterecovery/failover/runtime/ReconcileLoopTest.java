@@ -24,13 +24,13 @@ class ReconcileLoopTest {
 
     @Test
     void enqueues_during_a_reconcile_cause_one_more_reconcile(Vertx vertx, VertxTestContext test) {
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger reconciles = new AtomicInteger();
         Promise<Void> held = Promise.promise();
         onLane(
                 vertx,
                 test,
                 () -> {
-                    if (looks.incrementAndGet() == 1) {
+                    if (reconciles.incrementAndGet() == 1) {
                         Future.await(held.future());
                     }
                     return Optional.empty();
@@ -49,7 +49,7 @@ class ReconcileLoopTest {
                                         _ ->
                                                 test.verify(
                                                         () -> {
-                                                            assertThat(looks).hasValue(2);
+                                                            assertThat(reconciles).hasValue(2);
                                                             test.completeNow();
                                                         }));
                             });
@@ -58,12 +58,12 @@ class ReconcileLoopTest {
 
     @Test
     void a_failed_reconciliation_is_repeated(Vertx vertx, VertxTestContext test) {
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger reconciles = new AtomicInteger();
         onLane(
                 vertx,
                 test,
                 () -> {
-                    if (looks.incrementAndGet() < 4) {
+                    if (reconciles.incrementAndGet() < 4) {
                         throw new IllegalStateException("not yet");
                     }
                     test.completeNow();
@@ -74,12 +74,12 @@ class ReconcileLoopTest {
 
     @Test
     void requeues_at_the_requested_time(Vertx vertx, VertxTestContext test) {
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger reconciles = new AtomicInteger();
         onLane(
                 vertx,
                 test,
                 () -> {
-                    if (looks.incrementAndGet() == 2) {
+                    if (reconciles.incrementAndGet() == 2) {
                         test.completeNow();
                         return Optional.empty();
                     }

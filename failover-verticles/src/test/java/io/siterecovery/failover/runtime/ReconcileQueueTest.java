@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ReconcileQueueTest {
 
     private final List<String> created = new ArrayList<>();
-    private final List<String> looks = new ArrayList<>();
+    private final List<String> reconciles = new ArrayList<>();
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> timers = new ArrayList<>();
 
@@ -38,7 +38,7 @@ class ReconcileQueueTest {
         work();
         assertThat(Collections.frequency(created, "past")).isEqualTo(2);
         assertThat(Collections.frequency(created, "waits")).isEqualTo(1);
-        assertThat(looks).endsWith("past", "waits");
+        assertThat(reconciles).endsWith("past", "waits");
     }
 
     /** No task has run yet, so none of these loops may be replaced. */
@@ -51,11 +51,11 @@ class ReconcileQueueTest {
         }
         work();
         assertThat(created).hasSize(1_000).doesNotHaveDuplicates();
-        assertThat(looks).hasSize(1_000);
+        assertThat(reconciles).hasSize(1_000);
     }
 
     private Optional<Instant> look(String subject) {
-        looks.add(subject);
+        reconciles.add(subject);
         return subject.equals("waits")
                 ? Optional.of(Instant.now().plus(Duration.ofHours(1)))
                 : Optional.empty();

@@ -25,14 +25,14 @@ class LinstorApiTest {
     private final List<ServiceRequest> requests = new ArrayList<>();
     private final InMemoryCluster quorum = new InMemoryCluster("quorum");
     private final LinstorApi linstor = new LinstorApi(quorum, null);
-    private String answer = "";
+    private String response = "";
 
     @BeforeEach
-    void linstor_answers() {
+    void parses_the_responses_of_linstor() {
         quorum.answer(
                 request -> {
                     requests.add(request);
-                    JsonNode recorded = recorded(answer);
+                    JsonNode recorded = recorded(response);
                     return new ServiceAnswer(
                             recorded.path("status").asInt(), recorded.path("body"));
                 });
@@ -40,12 +40,12 @@ class LinstorApiTest {
 
     @Test
     void replicas_report_whether_they_are_up_to_date() {
-        answer = "510-drbd-view-resources-primary-at-prod";
+        response = "510-drbd-view-resources-primary-at-prod";
         assertThat(linstor.replicas(List.of(DISK)))
                 .hasSize(3)
                 .allMatch(r -> r.upToDate() && r.diskful() && r.pool().equals("thin"))
                 .allMatch(r -> r.sizeKib() == 65536);
-        answer = "530-drbd-view-resources-resync";
+        response = "530-drbd-view-resources-resync";
         assertThat(linstor.replicas(List.of(DISK)))
                 .filteredOn(r -> !r.upToDate())
                 .extracting("node")
@@ -54,13 +54,13 @@ class LinstorApiTest {
 
     @Test
     void a_snapshot_without_flags_is_still_being_taken() {
-        answer = "221-view-snapshots-in-progress";
+        response = "221-view-snapshots-in-progress";
         LinstorApi.Snapshot taken =
                 linstor.snapshots(List.of("pvc-9f41d3b6-33c7-4a0b-b7a2-11d8e6f43c03")).getFirst();
         assertThat(taken.flags()).isEmpty();
         assertThat(taken.isSuccessful()).isFalse();
         assertThat(taken.sizesKib()).isEqualTo(Map.of(0, 32768L));
-        answer = "426-view-snapshots-after-failure";
+        response = "426-view-snapshots-after-failure";
         assertThat(linstor.snapshots(List.of("pvc-9f41d3b6-33c7-4a0b-b7a2-11d8e6f43c03")))
                 .filteredOn(s -> s.name().equals("tf-fails"))
                 .isNotEmpty()
@@ -70,7 +70,7 @@ class LinstorApiTest {
     /** The response has 48 messages, and one of them is an error. */
     @Test
     void only_the_errors_of_a_rejection_are_reported() {
-        answer = "430-drbd-multi-snapshot-command-fails-on-one-node";
+        response = "430-drbd-multi-snapshot-command-fails-on-one-node";
         Future<Void> refused = linstor.takeSnapshots("tf-1", Map.of("b", "dr-1", "a", "dr-2"));
         assertThat(refused.cause())
                 .hasMessage("LINSTOR: (dr-worker-2) Failed to create snapshot of file volume");
@@ -83,19 +83,19 @@ class LinstorApiTest {
 
     @Test
     void a_success_for_an_offline_node_is_a_success_to_linstor() {
-        answer = "404-snapshot-on-the-offline-node";
+        response = "404-snapshot-on-the-offline-node";
         assertThat(linstor.takeSnapshots("tf-1", Map.of("a", "prod-1")).succeeded()).isTrue();
     }
 
     @Test
     void a_repeated_deletion_succeeds_and_deletes_nothing() {
-        answer = "310-snapshot-delete-while-restored";
+        response = "310-snapshot-delete-while-restored";
         assertThat(linstor.deleteSnapshot(DISK, "tf-1")).isTrue();
-        answer = "311-snapshot-delete-again";
+        response = "311-snapshot-delete-again";
         assertThat(linstor.deleteSnapshot(DISK, "tf-1")).isFalse();
-        answer = "312-resource-definition-delete-restored";
+        response = "312-resource-definition-delete-restored";
         assertThat(linstor.deleteDefinition("tf-1-0")).isTrue();
-        answer = "313-resource-definition-delete-again";
+        response = "313-resource-definition-delete-again";
         assertThat(linstor.deleteDefinition("tf-1-0")).isFalse();
     }
 

@@ -93,22 +93,22 @@ class SnapshotRequestTest {
 
     @Test
     void only_later_agent_reports_count() {
-        say("disk-a", "no");
-        say("disk-b", "user");
-        beat(NOW);
+        emit("disk-a", "no");
+        emit("disk-b", "user");
+        heartbeat(NOW);
         refused.add("multi");
         request.send(new LinstorApi(quorum, null), STATUS, () -> {});
         assertThat(writes()).isEqualTo(Writes.SUSPENDED);
-        say("disk-b", "no");
+        emit("disk-b", "no");
         assertThat(writes()).as("said before the answer").isEqualTo(Writes.UNKNOWN);
-        beat(NOW.plusSeconds(2));
+        heartbeat(NOW.plusSeconds(2));
         assertThat(writes()).isEqualTo(Writes.RUNNING);
     }
 
     @Test
     void a_disk_that_no_agent_reports_is_not_assumed_to_accept_writes() {
-        say("disk-a", "no");
-        beat(NOW.plusSeconds(2));
+        emit("disk-a", "no");
+        heartbeat(NOW.plusSeconds(2));
         refused.add("multi");
         request.send(new LinstorApi(quorum, null), STATUS, () -> {});
         assertThat(writes()).isEqualTo(Writes.UNKNOWN);
@@ -118,7 +118,7 @@ class SnapshotRequestTest {
         return request.writes(STATUS, NOW.plusSeconds(2));
     }
 
-    private void say(String resource, String suspended) {
+    private void emit(String resource, String suspended) {
         DrbdResourceState state =
                 new DrbdResourceState(
                         "e1",
@@ -137,7 +137,7 @@ class SnapshotRequestTest {
                 "east", "e1", resource, new RoutedDrbdState("east", "site-1", offset, NOW, state));
     }
 
-    private void beat(Instant at) {
+    private void heartbeat(Instant at) {
         view.applyHeartbeats(
                 new RoutedBeats(
                         "east",

@@ -43,9 +43,9 @@ class WriteResumptionTest {
         calls++;
         String disk = asked.path().replaceFirst(".*/", "");
         if (hangs.test(asked)) {
-            Promise<ServiceAnswer> answer = Promise.promise();
-            hanging.add(new Call(disk, now.plus(asked.deadline()), answer));
-            return answer.future();
+            Promise<ServiceAnswer> response = Promise.promise();
+            hanging.add(new Call(disk, now.plus(asked.deadline()), response));
+            return response.future();
         }
         resumed.putIfAbsent(disk, now);
         return Future.succeededFuture(done());

@@ -97,7 +97,7 @@ class CopyOriginsTest {
     }
 
     @Test
-    void an_unseen_original_has_the_labels_that_its_copy_has_recorded() {
+    void an_unobserved_original_has_the_labels_that_its_copy_has_recorded() {
         view.apply(FactKey.reachability("east"), new ReachabilityFact(false, false, NOW, "", ""));
         group(
                 "west",
@@ -139,7 +139,7 @@ class CopyOriginsTest {
                         ApiGroups.SEAL,
                         "west",
                         ApiGroups.COPIED_SPEC,
-                        SpecReconciliation.note(SPEC)));
+                        SpecReconciliation.digest(SPEC)));
         group("east", Map.of());
 
         assertThat(GroupPolicy.decide(views.observe(GROUP, "us", NOW)).actions())
@@ -150,7 +150,7 @@ class CopyOriginsTest {
                                 "east"
                                         .equals(
                                                 ((GroupEffect.Settle) e)
-                                                        .notes()
+                                                        .annotations()
                                                         .get(ApiGroups.COPY_OF)));
     }
 
@@ -220,14 +220,14 @@ class CopyOriginsTest {
 
     @Test
     void a_node_of_a_new_cluster_does_not_inherit_the_offset_of_its_namesake() {
-        view.applyHeartbeats(beats("east-1", 900));
+        view.applyHeartbeats(heartbeats("east-1", 900));
         view.applyHeartbeats(new RoutedBeats("east", "east-2", Map.of()));
-        view.applyHeartbeats(beats("east-2", 3));
+        view.applyHeartbeats(heartbeats("east-2", 3));
 
         assertThat(view.acknowledgedOffset("east", "node1")).isEqualTo(3);
     }
 
-    private static RoutedBeats beats(String siteId, long offset) {
+    private static RoutedBeats heartbeats(String siteId, long offset) {
         return new RoutedBeats(
                 "east",
                 siteId,
@@ -292,7 +292,7 @@ class CopyOriginsTest {
                         ApiGroups.SEAL,
                         site,
                         ApiGroups.COPIED_SPEC,
-                        SpecReconciliation.note(SPEC),
+                        SpecReconciliation.digest(SPEC),
                         ApiGroups.COPIED_FROM,
                         origin));
     }

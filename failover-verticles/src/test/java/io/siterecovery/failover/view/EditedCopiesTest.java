@@ -53,20 +53,20 @@ class EditedCopiesTest {
                         null,
                         null,
                         null);
-        Map<String, String> notes =
+        Map<String, String> annotations =
                 Map.of(
                         ApiGroups.COPY_OF,
                         "east",
                         ApiGroups.COPIED_SPEC,
-                        SpecReconciliation.note(copied));
-        group("west", "typo", NOON.minusSeconds(98), notes);
+                        SpecReconciliation.digest(copied));
+        group("west", "typo", NOON.minusSeconds(98), annotations);
         assertThat(members()).containsExactly("typo");
-        group("west", "vm", NOON.minusSeconds(98), notes);
+        group("west", "vm", NOON.minusSeconds(98), annotations);
         assertThat(members()).containsExactly("vm");
     }
 
     @Test
-    void an_object_that_was_made_since_takes_the_place_of_the_copy() throws Exception {
+    void a_newer_object_replaces_the_copy() throws Exception {
         group("west", "vm", NOON.minusSeconds(1), Map.of());
         assertThat(members()).as("two originals: the first one counts").containsExactly("typo");
         group("west", "vm", NOON.plusSeconds(1), Map.of());
@@ -89,9 +89,9 @@ class EditedCopiesTest {
 
     @Test
     void the_same_holds_for_a_group_that_is_written_at_the_quorum_cluster() throws Exception {
-        Map<String, String> notes = Map.of(ApiGroups.COPY_OF, FactKey.QUORUM);
-        group("east", "vm", NOON.minusSeconds(98), notes);
-        group("west", "vm", NOON.minusSeconds(98), notes);
+        Map<String, String> annotations = Map.of(ApiGroups.COPY_OF, FactKey.QUORUM);
+        group("east", "vm", NOON.minusSeconds(98), annotations);
+        group("west", "vm", NOON.minusSeconds(98), annotations);
         String good = "vm\", \"namespace\": \"shop";
         String stray = "stray\", \"namespace\": \"other";
         group(FactKey.QUORUM, "dr-prod", good, NOON.minusSeconds(99), Map.of());
@@ -108,7 +108,7 @@ class EditedCopiesTest {
     }
 
     @Test
-    void an_edited_copy_stands_in_for_an_invalid_original_at_the_quorum_cluster() throws Exception {
+    void an_edited_copy_replaces_an_invalid_original_at_the_quorum_cluster() throws Exception {
         String in = "\", \"namespace\": \"";
         ProtectionGroupSpec copied =
                 new ProtectionGroupSpec(
@@ -118,14 +118,14 @@ class EditedCopiesTest {
                         null,
                         null,
                         null);
-        Map<String, String> notes =
+        Map<String, String> annotations =
                 Map.of(
                         ApiGroups.COPY_OF,
                         FactKey.QUORUM,
                         ApiGroups.COPIED_SPEC,
-                        SpecReconciliation.note(copied));
-        group("east", "vm" + in + "shop", NOON, notes);
-        group("west", "added" + in + "shop", NOON, notes);
+                        SpecReconciliation.digest(copied));
+        group("east", "vm" + in + "shop", NOON, annotations);
+        group("west", "added" + in + "shop", NOON, annotations);
         group(FactKey.QUORUM, "dr-prod", "vm" + in + "shop\"}, {\"name\": \"stray", NOON, Map.of());
         assertThat(members()).containsExactly("added");
     }
@@ -171,18 +171,23 @@ class EditedCopiesTest {
                 FactKey.reachability(site), new ReachabilityFact(reachable, true, NOON, site, ""));
     }
 
-    private void group(String site, String vm, Instant createdAt, Map<String, String> notes)
+    private void group(String site, String vm, Instant createdAt, Map<String, String> annotations)
             throws JsonProcessingException {
-        group(site, "shop", vm, createdAt, notes);
+        group(site, "shop", vm, createdAt, annotations);
     }
 
     private void group(
-            String site, String namespace, String vm, Instant createdAt, Map<String, String> notes)
+            String site,
+            String namespace,
+            String vm,
+            Instant createdAt,
+            Map<String, String> annotations)
             throws JsonProcessingException {
         view.apply(
                 new FactKey(site, ResourceKind.PROTECTION_GROUP.qualified(), namespace, "web"),
                 new CustomResourceFact(
-                        new ObjectMeta(site, String.valueOf(++version), 1, createdAt, null, notes),
+                        new ObjectMeta(
+                                site, String.valueOf(++version), 1, createdAt, null, annotations),
                         List.of(),
                         new ObjectMapper()
                                 .readTree("{\"virtualMachines\": [{\"name\": \"" + vm + "\"}]}"),

@@ -51,7 +51,7 @@ class LimitsTest {
         holds(DB, "d");
         stands("b", "c");
         defines(WEB, "a", "b", "c");
-        GroupObservation observed = seen(WEB);
+        GroupObservation observed = observed(WEB);
         assertThat(members(observed)).containsExactly("a", "b");
         assertThat(observed.definition().orElseThrow().spec().virtualMachines())
                 .as("nobody waits for one that is none")
@@ -70,8 +70,8 @@ class LimitsTest {
         holds(WEB, "a", "b", "c", "d");
         claimed(TARGET, WEB, "a");
         stands("a");
-        assertThat(members(seen(WEB))).containsExactly("a", "b", "c", "d");
-        assertThat(seen(WEB).restrictions().refusesMembers()).isEmpty();
+        assertThat(members(observed(WEB))).containsExactly("a", "b", "c", "d");
+        assertThat(observed(WEB).restrictions().refusesMembers()).isEmpty();
     }
 
     @Test
@@ -80,7 +80,7 @@ class LimitsTest {
         stands("a", "b");
         owns(WEB, HELD);
         defines(WEB, "a", "b");
-        assertThat(members(seen(WEB))).containsExactly("a");
+        assertThat(members(observed(WEB))).containsExactly("a");
     }
 
     @Test
@@ -89,17 +89,17 @@ class LimitsTest {
         stands("x", "y");
         owns(MAIL, Ownership.unclaimed());
         defines(MAIL, "x", "y");
-        assertThat(seen(MAIL).restrictions().refusesProtection())
+        assertThat(observed(MAIL).restrictions().refusesProtection())
                 .contains(
                         "the deployment is limited to 3 VMs and already protects 2; this group has 2");
         defines(MAIL, "x");
-        assertThat(seen(MAIL).restrictions().refusesProtection()).isEmpty();
+        assertThat(observed(MAIL).restrictions().refusesProtection()).isEmpty();
         holds(DB, "d");
-        assertThat(seen(MAIL).restrictions().refusesProtection())
+        assertThat(observed(MAIL).restrictions().refusesProtection())
                 .contains("the deployment is limited to 2 groups and already has 2");
     }
 
-    private GroupObservation seen(GroupId group) {
+    private GroupObservation observed(GroupId group) {
         return views.observe(group, "us", NOW);
     }
 

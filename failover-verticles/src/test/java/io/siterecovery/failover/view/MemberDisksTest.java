@@ -34,7 +34,7 @@ class MemberDisksTest {
             new MemberDisks(view, List.of(), (_, vm) -> Optional.ofNullable(groups.get(vm)));
 
     @BeforeEach
-    void one_machine_with_one_disk() {
+    void one_vm_with_one_disk() {
         machine("web", "web-disk");
         volume("web-disk", "pv-1", "cg-1/0");
     }
@@ -141,10 +141,10 @@ class MemberDisksTest {
                 .map(PersistentVolumeClaimFact::volumeName);
     }
 
-    private void reachable(boolean answers) {
+    private void reachable(boolean reachable) {
         view.apply(
                 FactKey.reachability("cluster1"),
-                new ReachabilityFact(answers, answers, Instant.EPOCH, "", ""));
+                new ReachabilityFact(reachable, reachable, Instant.EPOCH, "", ""));
     }
 
     private void copy(String of, Instant at, String volume) {

@@ -3,7 +3,7 @@ package io.siterecovery.failover.view;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -41,7 +41,7 @@ class OwnershipsTest {
                 Ownership.unclaimed()
                         .takenBy("us")
                         .ownedBy(SOURCE)
-                        .close(SOURCE, TARGET, plan().lock(), plan().historyEntry())
+                        .close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry())
                         .grant(TARGET, Set.of("a", "b"));
         assertThat(Ownerships.read(Ownerships.write(GROUP, left))).isEqualTo(left);
     }

@@ -46,7 +46,7 @@ class ReplicationsTest {
 
     @Test
     void a_listed_peer_of_which_neither_site_has_a_node_was_removed() {
-        say(ConnectionState.CONNECTING);
+        emit(ConnectionState.CONNECTING);
         assertThat(replication().removed()).as("no node was listed yet").isEmpty();
         node(SOURCE, "n3");
         node(TARGET, "n2");
@@ -58,7 +58,7 @@ class ReplicationsTest {
     @Test
     void a_tainted_node_is_out_of_service_only_while_its_reachable_site_shows_it_as_not_ready() {
         List<String> taint = List.of("node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
-        say(ConnectionState.CONNECTING);
+        emit(ConnectionState.CONNECTING);
         node(
                 SOURCE,
                 "n1",
@@ -86,8 +86,8 @@ class ReplicationsTest {
     }
 
     @Test
-    void one_that_is_connected_exists() {
-        say(ConnectionState.CONNECTED);
+    void a_connected_replica_exists() {
+        emit(ConnectionState.CONNECTED);
         node(SOURCE, "n3");
         node(TARGET, "n2");
         assertThat(replication().removed()).isEmpty();
@@ -95,12 +95,12 @@ class ReplicationsTest {
 
     @Test
     void a_tie_breaker_of_neither_site_that_is_down_exists_too() {
-        DrbdResourceState said = with(targetReport(), s -> peer(s, p -> tieBreaker())).state();
+        DrbdResourceState reported = with(targetReport(), s -> peer(s, p -> tieBreaker())).state();
         view.applyDrbd(
                 TARGET.name(),
                 "n2",
                 RESOURCE,
-                new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, said));
+                new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, reported));
         node(SOURCE, "n3");
         node(TARGET, "n2");
         assertThat(replication().removed()).isEmpty();
@@ -108,9 +108,9 @@ class ReplicationsTest {
 
     @Test
     void a_lost_site_that_was_forgotten_with_kafka_is_unknown_and_not_empty() {
-        say(ConnectionState.CONNECTED);
+        emit(ConnectionState.CONNECTED);
         node(TARGET, "n2");
-        Member unseen =
+        Member unobserved =
                 new Member(
                         "vm",
                         Optional.empty(),
@@ -132,7 +132,7 @@ class ReplicationsTest {
                         false,
                         false,
                         Optional.empty(),
-                        List.of(unseen),
+                        List.of(unobserved),
                         Optional.empty(),
                         Optional.empty());
 
@@ -175,14 +175,14 @@ class ReplicationsTest {
                 List.of(none));
     }
 
-    private void say(ConnectionState connection) {
-        DrbdResourceState said =
+    private void emit(ConnectionState connection) {
+        DrbdResourceState reported =
                 peer(state("n2", "n1"), p -> peer(p, connection, Role.UNKNOWN, 0L));
         view.applyDrbd(
                 TARGET.name(),
                 "n2",
                 RESOURCE,
-                new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, said));
+                new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, reported));
     }
 
     private void node(ClusterId cluster, String name) {

@@ -43,7 +43,7 @@ class SiteLivenessTest {
     void a_site_is_lost_for_sure_although_figures_of_what_it_lacks_keep_coming() {
         lost();
         for (int second = 1; second <= 30; second++) {
-            say(ConnectionState.CONNECTING, NOW.plusSeconds(second));
+            emit(ConnectionState.CONNECTING, NOW.plusSeconds(second));
         }
         Diagnosis diagnosis = diagnosis(NOW.plusSeconds(30));
         assertThat(diagnosis.health()).isEqualTo(SiteHealth.SITE_DOWN);
@@ -54,8 +54,8 @@ class SiteLivenessTest {
     @Test
     void a_connection_that_was_back_in_between_is_cut_anew() {
         lost();
-        say(ConnectionState.CONNECTED, NOW.plusSeconds(28));
-        say(ConnectionState.CONNECTING, NOW.plusSeconds(29));
+        emit(ConnectionState.CONNECTED, NOW.plusSeconds(28));
+        emit(ConnectionState.CONNECTING, NOW.plusSeconds(29));
         Diagnosis diagnosis = diagnosis(NOW.plusSeconds(30));
         assertThat(diagnosis.health()).isEqualTo(SiteHealth.SITE_DOWN);
         assertThat(diagnosis.confirmed()).isFalse();
@@ -63,8 +63,8 @@ class SiteLivenessTest {
 
     @Test
     void agent_reports_are_valid_for_ten_seconds_after_each_heartbeat() {
-        view.applyHeartbeats(beats(SOURCE.name(), "n1", NOW));
-        view.applyHeartbeats(beats(TARGET.name(), "n2", NOW.plusSeconds(4)));
+        view.applyHeartbeats(heartbeats(SOURCE.name(), "n1", NOW));
+        view.applyHeartbeats(heartbeats(TARGET.name(), "n2", NOW.plusSeconds(4)));
         assertThat(signs.reportingAgents(NOW.plusSeconds(5))).hasSize(2);
         Instant next = signs.nextAgentCheck(NOW.plusSeconds(5));
         assertThat(next).isEqualTo(NOW.plusSeconds(10).plusMillis(1));
@@ -139,10 +139,10 @@ class SiteLivenessTest {
         reachable(SOURCE.name(), false);
         reachable(TARGET.name(), true);
 
-        say(CONNECTED, NOW);
+        emit(CONNECTED, NOW);
         assertThat(diagnosis(NOW.plusSeconds(30)).isLost()).isFalse();
 
-        say(ConnectionState.CONNECTING, NOW.plusSeconds(31));
+        emit(ConnectionState.CONNECTING, NOW.plusSeconds(31));
         assertThat(diagnosis(NOW.plusSeconds(40)).isLost()).isTrue();
     }
 
@@ -162,8 +162,8 @@ class SiteLivenessTest {
     private void lost() {
         reachable(SOURCE.name(), false);
         reachable(TARGET.name(), true);
-        view.applyHeartbeats(beats(SOURCE.name(), "n1", NOW.minusSeconds(1)));
-        say(ConnectionState.CONNECTING, NOW);
+        view.applyHeartbeats(heartbeats(SOURCE.name(), "n1", NOW.minusSeconds(1)));
+        emit(ConnectionState.CONNECTING, NOW);
     }
 
     private void reachable(String cluster, boolean reachable) {
@@ -172,18 +172,18 @@ class SiteLivenessTest {
                 new ReachabilityFact(reachable, true, NOW.minusSeconds(1), "site", ""));
     }
 
-    private void say(ConnectionState connection, Instant at) {
-        DrbdResourceState said =
+    private void emit(ConnectionState connection, Instant at) {
+        DrbdResourceState reported =
                 peer(state("n2", "n1"), p -> peer(p, connection, Role.UNKNOWN, 0L));
         view.applyDrbd(
                 TARGET.name(),
                 "n2",
                 RESOURCE,
-                new RoutedDrbdState(TARGET.name(), "site2", 1, at, said));
+                new RoutedDrbdState(TARGET.name(), "site2", 1, at, reported));
     }
 
     private Diagnosis diagnosis(Instant now) {
-        view.applyHeartbeats(beats(TARGET.name(), "n2", now));
+        view.applyHeartbeats(heartbeats(TARGET.name(), "n2", now));
         return diagnosed(SOURCE, now);
     }
 
@@ -191,7 +191,7 @@ class SiteLivenessTest {
         return Objects.requireNonNull(signs.diagnoses(now).get(site)).orElseThrow();
     }
 
-    private static RoutedBeats beats(String cluster, String node, Instant at) {
+    private static RoutedBeats heartbeats(String cluster, String node, Instant at) {
         return new RoutedBeats(
                 cluster, "site", Map.of(node, new RoutedBeat(1, at, "run-1", 1, true, null)));
     }

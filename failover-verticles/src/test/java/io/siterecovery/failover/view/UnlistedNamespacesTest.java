@@ -60,7 +60,7 @@ class UnlistedNamespacesTest {
     }
 
     @Test
-    void one_that_had_all_keeps_all_until_nothing_is_left_outside_its_list() {
+    void a_deployment_keeps_all_namespaces_until_nothing_is_left_outside_its_list() {
         zone("web");
         group("shop", new Owner.At(SOURCE));
         assertThat(with().kept()).isNull();
@@ -83,7 +83,7 @@ class UnlistedNamespacesTest {
     }
 
     private void zone(String... listed) {
-        tell(ResourceKind.PROTECTION_ZONE, "prod", spec(listed));
+        report(ResourceKind.PROTECTION_ZONE, "prod", spec(listed));
     }
 
     private void group(String namespace, Owner holder) {
@@ -96,13 +96,13 @@ class UnlistedNamespacesTest {
                         List.of(),
                         Optional.empty(),
                         Set.of());
-        tell(
+        report(
                 ResourceKind.GROUP_OWNERSHIP,
                 namespace + ".g",
                 ResourceJson.write(Ownerships.write(new GroupId(namespace, "g"), ownership)));
     }
 
-    private void tell(ResourceKind kind, String name, ObjectNode spec) {
+    private void report(ResourceKind kind, String name, ObjectNode spec) {
         view.apply(
                 key(kind, name),
                 new CustomResourceFact(

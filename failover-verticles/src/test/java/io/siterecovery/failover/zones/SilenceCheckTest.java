@@ -100,6 +100,7 @@ class SilenceCheckTest {
 
     private void hear() {
         RoutedBeat heartbeat = new RoutedBeat(0, time.instant(), "run", 1, true, null);
-        lag.heard(new RoutedBeats("west", "0123456789ab", Map.of("a", heartbeat)), time.instant());
+        lag.onHeartbeats(
+                new RoutedBeats("west", "0123456789ab", Map.of("a", heartbeat)), time.instant());
     }
 }

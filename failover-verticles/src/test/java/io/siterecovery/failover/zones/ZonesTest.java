@@ -47,11 +47,11 @@ class ZonesTest {
     @Test
     void agents_that_resume_reporting_are_noticed_after_all_had_stopped() {
         start(true);
-        beatFor(2, "east", "west");
-        beatFor(20);
+        heartbeatFor(2, "east", "west");
+        heartbeatFor(20);
         assertThat(verdicts).endsWith("AgentsDown");
 
-        beatFor(4, "east", "west");
+        heartbeatFor(4, "east", "west");
 
         assertThat(verdicts).endsWith("AgentsDown", "Healthy");
     }
@@ -60,18 +60,18 @@ class ZonesTest {
     void a_lost_site_becomes_unknown_only_if_the_other_site_stops_reporting() {
         cut();
         start(false);
-        beatFor(10, "west");
+        heartbeatFor(10, "west");
         assertThat(verdicts).endsWith("SiteDown");
 
-        beatFor(4);
-        beatFor(10, "west");
+        heartbeatFor(4);
+        heartbeatFor(10, "west");
         assertThat(verdicts).containsExactly("Healthy", "Unknown", "SiteDown");
 
-        beatFor(10);
+        heartbeatFor(10);
         assertThat(verdicts).endsWith("SiteDown", "Unknown");
     }
 
-    private void start(boolean eastAnswers) {
+    private void start(boolean eastReachable) {
         view.apply(
                 new FactKey(
                         FactKey.QUORUM,
@@ -81,10 +81,10 @@ class ZonesTest {
                 ResponseFacts.customResource(zone(Map.of())));
         view.apply(
                 FactKey.reachability("east"),
-                new ReachabilityFact(eastAnswers, true, START, "east", ""));
+                new ReachabilityFact(eastReachable, true, START, "east", ""));
         view.apply(
                 FactKey.reachability("west"), new ReachabilityFact(true, true, START, "west", ""));
-        beatFor(1, "east", "west");
+        heartbeatFor(1, "east", "west");
         KubernetesApi quorum =
                 answering(
                         KubernetesApi.class,
@@ -97,19 +97,19 @@ class ZonesTest {
     }
 
     private void cut() {
-        DrbdResourceState said =
+        DrbdResourceState reported =
                 peer(
                         state("west", "east"),
                         p -> peer(p, ConnectionState.CONNECTING, Role.UNKNOWN, 0L));
         view.applyDrbd(
                 "west",
                 "west",
-                said.resource(),
-                new RoutedDrbdState("west", "west", 1, START, said));
+                reported.resource(),
+                new RoutedDrbdState("west", "west", 1, START, reported));
     }
 
     /** Each site has one node, of the same name. */
-    private void beatFor(int seconds, String... sites) {
+    private void heartbeatFor(int seconds, String... sites) {
         for (int i = 0; i < seconds; i++) {
             for (String site : sites) {
                 RoutedBeat heartbeat = new RoutedBeat(1, time.instant(), "run-1", 1, true, null);

@@ -31,7 +31,7 @@ final class ClusterCallLimiter {
     private static final int MAX_QUEUED_CALLS = 2_000;
 
     private final FairQueue<Call<?>> queue;
-    private final Map<String, Long> answered = new HashMap<>();
+    private final Map<String, Long> lastResponses = new HashMap<>();
 
     ClusterCallLimiter() {
         this(MAX_CONCURRENT_CALLS, MAX_QUEUED_CALLS);
@@ -125,7 +125,7 @@ final class ClusterCallLimiter {
 
         private List<Call<?>> failed(Outcome outcome) {
             if (outcome == Outcome.ANSWERED) {
-                answered.put(tenant, System.nanoTime());
+                lastResponses.put(tenant, System.nanoTime());
             }
             return outcome == Outcome.FAILED && isUnresponsive()
                     ? queue.removeWaiting(tenant)
@@ -133,7 +133,7 @@ final class ClusterCallLimiter {
         }
 
         private boolean isUnresponsive() {
-            Long last = answered.get(tenant);
+            Long last = lastResponses.get(tenant);
             return last == null || last < sent;
         }
     }

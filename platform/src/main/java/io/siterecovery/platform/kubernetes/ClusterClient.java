@@ -302,8 +302,8 @@ final class ClusterClient extends KubernetesCluster {
     }
 
     @Override
-    public Future<Void> put(String path, ObjectNode order) {
-        String body = ApiConnection.text(order);
+    public Future<Void> put(String path, ObjectNode request) {
+        String body = ApiConnection.text(request);
         return onCallersContext(calls.call(() -> connection.client().raw(path, "PUT", body)))
                 .mapEmpty();
     }
@@ -345,12 +345,12 @@ final class ClusterClient extends KubernetesCluster {
 
     @Override
     public Watch follow(
-            ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
+            ResourceKind kind, @Nullable String namespace, Selector selector, Follower handler) {
         return follow(
                 kind,
                 namespace,
                 selector,
-                follower instanceof Keeper keeps ? keeps : new NameTrackingFollower(follower),
+                handler instanceof Keeper keeps ? keeps : new NameTrackingFollower(handler),
                 "");
     }
 
@@ -359,10 +359,14 @@ final class ClusterClient extends KubernetesCluster {
             ResourceKind kind,
             @Nullable String namespace,
             Selector selector,
-            Keeper keeper,
+            Keeper handler,
             String from) {
         return reflectors.start(
-                new Resources(kind, namespace), selector, vertx.getOrCreateContext(), keeper, from);
+                new Resources(kind, namespace),
+                selector,
+                vertx.getOrCreateContext(),
+                handler,
+                from);
     }
 
     /** Ends all calls and watches. */
@@ -400,15 +404,15 @@ final class ClusterClient extends KubernetesCluster {
         return calls.call(() -> object.patch(PatchContext.of(type), text));
     }
 
-    private void probed(boolean answered) {
-        if (answered && suspected) {
+    private void probed(boolean responded) {
+        if (responded && suspected) {
             reflectors.reconnectNow();
         }
-        suspected = !answered;
+        suspected = !responded;
     }
 
-    private <T> Future<T> onCallersContext(CompletableFuture<T> answer) {
-        return Future.fromCompletionStage(answer, vertx.getOrCreateContext())
+    private <T> Future<T> onCallersContext(CompletableFuture<T> result) {
+        return Future.fromCompletionStage(result, vertx.getOrCreateContext())
                 .recover(thrown -> Future.failedFuture(ApiResponses.ofThrown(thrown)));
     }
 }

@@ -61,14 +61,16 @@ final class ClusterIdentification {
                 calls.identityCall(
                                 "POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", review)
                         .thenApply(
-                                answer ->
-                                        Optional.of(answer.at("/status/userInfo/username").asText())
+                                response ->
+                                        Optional.of(
+                                                        response.at("/status/userInfo/username")
+                                                                .asText())
                                                 .filter(text -> !text.isEmpty()))
                         .exceptionally(ClusterIdentification::withoutReview);
-        CompletableFuture<ClusterIdentity> answer =
+        CompletableFuture<ClusterIdentity> result =
                 calls.identityCall("GET", "/api/v1/namespaces/kube-system", null)
                         .thenCombine(user, ClusterIdentification::identity);
-        return answer.thenApply(
+        return result.thenApply(
                 found -> {
                     String expected = siteId;
                     boolean wrong = expected != null && !expected.equals(found.siteId());

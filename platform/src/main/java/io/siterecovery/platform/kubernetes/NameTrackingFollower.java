@@ -11,11 +11,11 @@ import java.util.Set;
 /** Tracks object names for an event handler that has no cache of its own. */
 final class NameTrackingFollower implements Keeper {
 
-    private final Follower follower;
+    private final Follower handler;
     private final Set<ObjectName> names = new HashSet<>();
 
-    NameTrackingFollower(Follower follower) {
-        this.follower = follower;
+    NameTrackingFollower(Follower handler) {
+        this.handler = handler;
     }
 
     @Override
@@ -26,23 +26,23 @@ final class NameTrackingFollower implements Keeper {
     @Override
     public void observed(GenericKubernetesResource object) {
         names.add(ObjectName.of(object));
-        follower.observed(object);
+        handler.observed(object);
     }
 
     @Override
     public void vanished(String namespace, String name) {
         if (names.remove(new ObjectName(namespace, name))) {
-            follower.vanished(namespace, name);
+            handler.vanished(namespace, name);
         }
     }
 
     @Override
     public void listed() {
-        follower.listed();
+        handler.listed();
     }
 
     @Override
     public void lost(KubernetesFailure failure) {
-        follower.lost(failure);
+        handler.lost(failure);
     }
 }

@@ -53,7 +53,7 @@ final class Reflector implements Watch {
     private final Resources resources;
     private final Selector selector;
     private final Context context;
-    private final Keeper follower;
+    private final Keeper handler;
     private final Thread thread = Thread.ofVirtual().name("kubernetes-watch").unstarted(this::run);
     private final Semaphore woken = new Semaphore(0);
 
@@ -77,13 +77,13 @@ final class Reflector implements Watch {
             Resources resources,
             Selector selector,
             Context context,
-            Keeper follower,
+            Keeper handler,
             String version) {
         this.peers = peers;
         this.resources = resources;
         this.selector = selector;
         this.context = context;
-        this.follower = follower;
+        this.handler = handler;
         this.version = version;
     }
 
@@ -125,12 +125,12 @@ final class Reflector implements Watch {
     private void list() throws InterruptedException {
         Page page = page("");
         Set<ObjectName> gone = new HashSet<>();
-        deliver(List.of(() -> gone.addAll(follower.kept())));
+        deliver(List.of(() -> gone.addAll(handler.kept())));
         while (true) {
             List<Runnable> calls = new ArrayList<>();
             for (GenericKubernetesResource object : page.items()) {
                 gone.remove(ObjectName.of(object));
-                calls.add(() -> follower.observed(object));
+                calls.add(() -> handler.observed(object));
             }
             deliver(calls);
             if (page.continueToken().isEmpty()) {
@@ -139,9 +139,9 @@ final class Reflector implements Watch {
             page = page(page.continueToken());
         }
         List<Runnable> calls = new ArrayList<>();
-        gone.forEach(name -> calls.add(() -> follower.vanished(name.namespace(), name.name())));
+        gone.forEach(name -> calls.add(() -> handler.vanished(name.namespace(), name.name())));
         String listedVersion = page.resourceVersion();
-        calls.add(follower::listed);
+        calls.add(handler::listed);
         calls.add(() -> version = listedVersion);
         deliver(calls);
         reported = null;
@@ -154,7 +154,7 @@ final class Reflector implements Watch {
                 peers.calls()
                         .page(Urgency.FIRST, resources, selector, ApiCalls.PAGE_SIZE, token)
                         .join();
-        peers.answered(this);
+        peers.onResponse(this);
         return page;
     }
 
@@ -200,10 +200,10 @@ final class Reflector implements Watch {
         for (WatchEvent event : WatchEvent.latest(events)) {
             switch (event) {
                 case WatchEvent.Stored(var object) ->
-                        calls.add(at(object, () -> follower.observed(object)));
+                        calls.add(at(object, () -> handler.observed(object)));
                 case WatchEvent.Deleted(var object) -> {
                     ObjectName gone = ObjectName.of(object);
-                    calls.add(at(object, () -> follower.vanished(gone.namespace(), gone.name())));
+                    calls.add(at(object, () -> handler.vanished(gone.namespace(), gone.name())));
                 }
                 case WatchEvent.Bookmark(String bookmark) -> calls.add(() -> version = bookmark);
                 case WatchEvent.Failed(KubernetesFailure failure) -> {
@@ -234,12 +234,12 @@ final class Reflector implements Watch {
         }
         if (reported != failure.reason()) {
             reported = failure.reason();
-            deliver(List.of(() -> follower.lost(failure)));
+            deliver(List.of(() -> handler.lost(failure)));
         }
         // This comes before the choice of the prober, which may get its answer at once.
         woken.drainPermits();
         if (failure.reason() != Reason.UNREACHABLE) {
-            peers.answered(this);
+            peers.onResponse(this);
             boolean refused =
                     failure.reason() == Reason.NOT_FOUND || failure.reason() == Reason.FORBIDDEN;
             backOff(refused ? MAX_RETRY_DELAY_WHEN_REFUSED : MAX_RETRY_DELAY);

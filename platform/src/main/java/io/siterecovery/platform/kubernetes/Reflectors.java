@@ -34,8 +34,8 @@ final class Reflectors {
     }
 
     Reflector start(
-            Resources resources, Selector selector, Context context, Keeper keeper, String from) {
-        Reflector reflector = new Reflector(this, resources, selector, context, keeper, from);
+            Resources resources, Selector selector, Context context, Keeper handler, String from) {
+        Reflector reflector = new Reflector(this, resources, selector, context, handler, from);
         running.add(reflector);
         reflector.start();
         return reflector;
@@ -74,7 +74,7 @@ final class Reflectors {
     }
 
     /** The cluster has answered, or the probing watch has ended. The others continue. */
-    void answered(Reflector reflector) {
+    void onResponse(Reflector reflector) {
         if (prober.compareAndSet(reflector, null)) {
             running.stream().filter(other -> other != reflector).forEach(Reflector::reconnectNow);
         }
@@ -82,6 +82,6 @@ final class Reflectors {
 
     void closed(Reflector reflector) {
         running.remove(reflector);
-        answered(reflector);
+        onResponse(reflector);
     }
 }

@@ -61,13 +61,13 @@ sealed interface WatchEvent {
      * because another object may have the same name now.
      */
     static List<WatchEvent> latest(List<WatchEvent> events) {
-        Set<ObjectName> seen = new HashSet<>();
+        Set<ObjectName> visited = new HashSet<>();
         List<WatchEvent> kept = new ArrayList<>();
         for (WatchEvent event : events.reversed()) {
             if (event instanceof Deleted(var object)) {
-                seen.add(ObjectName.of(object));
+                visited.add(ObjectName.of(object));
             }
-            if (!(event instanceof Stored(var object)) || seen.add(ObjectName.of(object))) {
+            if (!(event instanceof Stored(var object)) || visited.add(ObjectName.of(object))) {
                 kept.add(event);
             }
         }

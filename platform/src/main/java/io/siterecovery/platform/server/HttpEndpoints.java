@@ -44,14 +44,14 @@ final class HttpEndpoints {
 
     Future<HttpServer> listen(String host, int port) {
         Router router = Router.router(vertx);
-        router.get("/healthz").handler(request -> answer(request, 200, Map.of("alive", true)));
+        router.get("/healthz").handler(request -> respond(request, 200, Map.of("alive", true)));
         router.get("/readyz").handler(request -> ready(request, tenants.notReady()));
         // For the readiness probe: one unhealthy deployment must not block a rolling update.
         router.get("/readyz/instance")
                 .handler(request -> ready(request, tenants.instanceNotReady()));
         router.get("/metrics").handler(this::metrics);
         router.errorHandler(
-                400, request -> answer(request, 400, Map.of("error", "the URL is malformed")));
+                400, request -> respond(request, 400, Map.of("error", "the URL is malformed")));
         return vertx.createHttpServer().requestHandler(router).listen(port, host);
     }
 
@@ -65,7 +65,7 @@ final class HttpEndpoints {
                             if (answered.failed()) {
                                 missing.put("(kafka)", reason(answered.cause()));
                             }
-                            answer(
+                            respond(
                                     request,
                                     missing.isEmpty() ? 200 : 503,
                                     Map.of(
@@ -107,7 +107,7 @@ final class HttpEndpoints {
                 .onFailure(request::fail);
     }
 
-    private static void answer(RoutingContext request, int code, Map<String, Object> body) {
+    private static void respond(RoutingContext request, int code, Map<String, Object> body) {
         request.response()
                 .setStatusCode(code)
                 .putHeader("Content-Type", "application/json")

@@ -69,25 +69,27 @@ public record NamespaceAllocation(
         static ClusterNamespaces of(List<ClusterNamespace> all) {
             return new ClusterNamespaces(
                     List.copyOf(all),
-                    set(all, place -> place.site() + "/" + place.namespace()),
+                    set(all, namespace -> namespace.site() + "/" + namespace.namespace()),
                     set(all, ClusterNamespace::site),
                     set(all, ClusterNamespace::namespace));
         }
 
-        boolean has(ClusterNamespace place) {
-            return sites.contains(place.site())
-                    && (keys.contains(place.site() + "/" + place.namespace())
-                            || keys.contains(place.site() + "/" + ALL));
+        boolean has(ClusterNamespace namespace) {
+            return sites.contains(namespace.site())
+                    && (keys.contains(namespace.site() + "/" + namespace.namespace())
+                            || keys.contains(namespace.site() + "/" + ALL));
         }
 
         /** Whether a place may overlap with these. An unknown cluster may be any. */
-        boolean mayHavePartOf(ClusterNamespace place) {
-            if (place.namespace().equals(ALL)) {
-                return place.site().isEmpty() ? !all.isEmpty() : sites.contains(place.site());
+        boolean mayHavePartOf(ClusterNamespace namespace) {
+            if (namespace.namespace().equals(ALL)) {
+                return namespace.site().isEmpty()
+                        ? !all.isEmpty()
+                        : sites.contains(namespace.site());
             }
-            return place.site().isEmpty()
-                    ? namespaces.contains(place.namespace()) || namespaces.contains(ALL)
-                    : has(place);
+            return namespace.site().isEmpty()
+                    ? namespaces.contains(namespace.namespace()) || namespaces.contains(ALL)
+                    : has(namespace);
         }
 
         private static Set<String> set(
@@ -109,9 +111,12 @@ public record NamespaceAllocation(
             JsonNode cluster = spec.path(role);
             String site = siteId(cluster.path("clusterId").asText(""));
             for (String namespace : texts(spec.path("namespaces"), ALL)) {
-                ClusterNamespace place =
+                ClusterNamespace siteNamespace =
                         new ClusterNamespace(cluster.path("name").asText(), site, namespace);
-                asked.addAll(site.isEmpty() ? heldClusters(place, held) : List.of(place));
+                asked.addAll(
+                        site.isEmpty()
+                                ? heldClusters(siteNamespace, held)
+                                : List.of(siteNamespace));
             }
         }
         return new NamespaceAllocation(
@@ -135,14 +140,17 @@ public record NamespaceAllocation(
      * deployment has run.
      */
     private static List<ClusterNamespace> heldClusters(
-            ClusterNamespace place, ClusterNamespaces held) {
+            ClusterNamespace namespace, ClusterNamespaces held) {
         List<ClusterNamespace> found =
                 held.sites().stream()
                         .sorted()
-                        .map(site -> new ClusterNamespace(place.cluster(), site, place.namespace()))
+                        .map(
+                                site ->
+                                        new ClusterNamespace(
+                                                namespace.cluster(), site, namespace.namespace()))
                         .filter(held::has)
                         .toList();
-        return found.isEmpty() ? List.of(place) : found;
+        return found.isEmpty() ? List.of(namespace) : found;
     }
 
     /**
@@ -168,7 +176,7 @@ public record NamespaceAllocation(
     public Optional<String> refusal(Collection<NamespaceAllocation> all) {
         List<String> taken =
                 requested.all().stream()
-                        .filter(place -> isTaken(place, all))
+                        .filter(namespace -> isTaken(namespace, all))
                         .map(ClusterNamespace::taken)
                         .distinct()
                         .toList();
@@ -191,8 +199,8 @@ public record NamespaceAllocation(
         Optional<String> refusal = refusal(all);
         Stream<ClusterNamespace> had =
                 allocated.all().stream()
-                        .filter(place -> requested.sites().contains(place.site()))
-                        .filter(place -> !isTaken(place, all));
+                        .filter(namespace -> requested.sites().contains(namespace.site()))
+                        .filter(namespace -> !isTaken(namespace, all));
         List<String> namespaces =
                 Stream.concat(refusal.isEmpty() ? requested.all().stream() : Stream.of(), had)
                         .map(ClusterNamespace::namespace)
@@ -212,11 +220,11 @@ public record NamespaceAllocation(
 
     private boolean meets(NamespaceAllocation other) {
         return Stream.of(requested, allocated)
-                .flatMap(places -> places.all().stream())
+                .flatMap(locations -> locations.all().stream())
                 .anyMatch(
-                        place ->
-                                other.requested.mayHavePartOf(place)
-                                        || other.allocated.mayHavePartOf(place));
+                        namespace ->
+                                other.requested.mayHavePartOf(namespace)
+                                        || other.allocated.mayHavePartOf(namespace));
     }
 
     /**
@@ -224,23 +232,23 @@ public record NamespaceAllocation(
      * If only the other one has it, that one does. A mere request of another deployment counts only
      * if that one is older and has no namespace yet.
      */
-    private boolean isTaken(ClusterNamespace place, Collection<NamespaceAllocation> all) {
-        boolean alreadyHeld = allocated.has(place);
+    private boolean isTaken(ClusterNamespace namespace, Collection<NamespaceAllocation> all) {
+        boolean alreadyHeld = allocated.has(namespace);
         return all.stream()
                 .filter(other -> !other.owner.equals(owner))
                 .anyMatch(
                         other ->
-                                other.allocated.mayHavePartOf(place)
+                                other.allocated.mayHavePartOf(namespace)
                                         ? !alreadyHeld || other.isBefore(this)
                                         : !alreadyHeld
                                                 && other.allocated.all().isEmpty()
                                                 && other.isBefore(this)
-                                                && other.requested.mayHavePartOf(place));
+                                                && other.requested.mayHavePartOf(namespace));
     }
 
     private boolean isBefore(NamespaceAllocation other) {
-        int order = since.compareTo(other.since);
-        return order == 0 ? owner.compareTo(other.owner) < 0 : order < 0;
+        int comparison = since.compareTo(other.since);
+        return comparison == 0 ? owner.compareTo(other.owner) < 0 : comparison < 0;
     }
 
     private static String siteId(String uid) {

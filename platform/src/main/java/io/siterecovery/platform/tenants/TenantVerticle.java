@@ -179,21 +179,21 @@ public final class TenantVerticle extends VerticleBase {
      * replace a working one.
      */
     private Future<Boolean> isReplaced(String secretName) {
-        Promise<Boolean> answer = Promise.promise();
+        Promise<Boolean> result = Promise.promise();
         context.runOnContext(
                 now -> {
                     try {
-                        answer.complete(hasNewKubeconfig(secretName));
+                        result.complete(hasNewKubeconfig(secretName));
                     } catch (RuntimeException | Kubeconfig.Refused e) {
                         LOG.atWarn()
                                 .addKeyValue("tenant", tenant.name())
                                 .addKeyValue("secret", secretName)
                                 .addKeyValue("reason", e.getMessage())
                                 .log("new kubeconfig rejected; still using the previous one");
-                        answer.complete(false);
+                        result.complete(false);
                     }
                 });
-        return answer.future();
+        return result.future();
     }
 
     private boolean hasNewKubeconfig(String secretName) throws Kubeconfig.Refused {

@@ -16,7 +16,7 @@ class ClusterCallLimiterTest {
     private final List<String> sent = new ArrayList<>();
 
     @Test
-    void waiting_calls_go_when_others_are_answered() {
+    void waiting_calls_are_sent_when_others_complete() {
         var first = new CompletableFuture<String>();
         var second = new CompletableFuture<String>();
         var third = new CompletableFuture<String>();
@@ -44,7 +44,7 @@ class ClusterCallLimiterTest {
     }
 
     @Test
-    void a_timeout_fails_no_waiting_call_while_the_server_answers_others() {
+    void a_timeout_fails_no_waiting_call_while_the_server_responds_to_others() {
         var slow = new CompletableFuture<String>();
         var quick = new CompletableFuture<String>();
         var _ = pass("a", "slow", slow);
@@ -58,7 +58,7 @@ class ClusterCallLimiterTest {
     }
 
     @Test
-    void the_silence_that_one_party_meets_is_its_own() {
+    void the_timeouts_of_one_party_do_not_affect_others() {
         var first = new CompletableFuture<String>();
         var _ = pass("a", "1", first);
         var _ = pass("a", "2", new CompletableFuture<>());
@@ -69,7 +69,7 @@ class ClusterCallLimiterTest {
     }
 
     @Test
-    void one_that_is_cancelled_before_its_turn_is_never_sent() {
+    void a_call_that_is_cancelled_before_its_turn_is_never_sent() {
         var first = new CompletableFuture<String>();
         var _ = pass("a", "1", first);
         var _ = pass("a", "2", new CompletableFuture<>());
@@ -90,13 +90,13 @@ class ClusterCallLimiterTest {
     }
 
     private CompletableFuture<String> pass(
-            String who, String name, CompletableFuture<String> answer) {
+            String who, String name, CompletableFuture<String> response) {
         return limiter.submit(
                 who,
                 Urgency.NORMAL,
                 () -> {
                     sent.add(name);
-                    return answer;
+                    return response;
                 });
     }
 }

@@ -18,7 +18,7 @@ class FairQueueTest {
     private final FairQueue<String> queue = new FairQueue<>(4, 100);
 
     @Test
-    void one_alone_has_all_places_and_the_rest_wait() {
+    void a_single_party_gets_all_permits_and_its_other_calls_wait() {
         assertThat(arrive("a", 6)).containsExactly("a0", "a1", "a2", "a3");
         assertThat(queue.release("a")).containsExactly("a4");
         assertThat(queue.release("a")).containsExactly("a5");
@@ -92,7 +92,7 @@ class FairQueueTest {
     }
 
     @Test
-    void in_a_storm_all_parties_get_on_alike_and_places_are_few() {
+    void under_load_all_parties_progress_equally_with_few_permits() {
         Map<String, Integer> done = new HashMap<>();
         List<String> running = new ArrayList<>();
         for (String tenant : List.of("a", "b", "c", "d")) {
@@ -103,13 +103,13 @@ class FairQueueTest {
             done.merge(tenant, 1, Integer::sum);
             running.addAll(queue.release(tenant));
             assertThat(running.size()).isLessThan(10);
-            int most = done.values().stream().mapToInt(Integer::intValue).max().orElseThrow();
+            int max = done.values().stream().mapToInt(Integer::intValue).max().orElseThrow();
             int least =
                     List.of("a", "b", "c", "d").stream()
                             .mapToInt(w -> done.getOrDefault(w, 0))
                             .min()
                             .orElseThrow();
-            assertThat(most - least).isLessThanOrEqualTo(8);
+            assertThat(max - least).isLessThanOrEqualTo(8);
         }
         assertThat(done).hasSize(4).allSatisfy((_, n) -> assertThat(n).isEqualTo(100));
     }

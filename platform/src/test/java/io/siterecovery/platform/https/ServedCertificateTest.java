@@ -62,8 +62,8 @@ class ServedCertificateTest {
         try {
             NetSocket socket =
                     client.connect(server.actualPort(), "127.0.0.1").await(20, TimeUnit.SECONDS);
-            X509Certificate seen = (X509Certificate) socket.peerCertificates().getFirst();
-            return seen.getSubjectX500Principal().getName();
+            X509Certificate observed = (X509Certificate) socket.peerCertificates().getFirst();
+            return observed.getSubjectX500Principal().getName();
         } finally {
             // An HTTP client that is garbage-collected closes its connections during a request.
             client.close().await(20, TimeUnit.SECONDS);

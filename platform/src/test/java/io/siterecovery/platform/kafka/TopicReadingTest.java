@@ -25,7 +25,7 @@ class TopicReadingTest {
 
     /** A new Kafka cluster refuses a reader until its ACLs exist, and that resets the position. */
     @Test
-    void a_recreated_topic_is_told_from_a_reread_one_after_a_refusal() {
+    void a_recreated_topic_is_distinguished_from_a_reread_one_after_a_refusal() {
         assertThat(reading.startsOver(0, 100)).isFalse();
         assertThat(reading.startsOver(1, 200)).isFalse();
         reading.refuse(true);

@@ -38,9 +38,9 @@ class HangingNeighbourTest {
         TestAuthority authority = new TestAuthority(dir);
         ClusterClients clients = new ClusterClients();
         try (ScriptedApiServer hangs = new ScriptedApiServer(authority);
-                ScriptedApiServer answers = new ScriptedApiServer(authority);
+                ScriptedApiServer responsive = new ScriptedApiServer(authority);
                 KubernetesCluster stuck = client(vertx, clients, "stuck", hangs);
-                KubernetesCluster fine = client(vertx, clients, "fine", answers)) {
+                KubernetesCluster fine = client(vertx, clients, "fine", responsive)) {
             hangs.held = new CountDownLatch(1);
             List<Future<Optional<GenericKubernetesResource>>> never = calls(stuck);
             long begun = System.nanoTime();

@@ -70,7 +70,7 @@ class KubernetesClusterTest extends ClusterScene {
     }
 
     @Test
-    void an_answer_that_is_not_from_an_api_server_is_not_quoted() {
+    void a_response_that_is_not_from_an_api_server_is_not_quoted() {
         server.next(200, "metadata: {name: private}", Map.of());
         assertThat(failure(cluster.get(ResourceKind.CONFIG_MAP, "ns", "a")))
                 .hasMessage("the response is not a Kubernetes object");
@@ -126,12 +126,12 @@ class KubernetesClusterTest extends ClusterScene {
 
     @Test
     void a_patch_whose_test_does_not_hold_is_a_conflict() {
-        String said =
+        String message =
                 STATUS.formatted(
                         "Invalid",
                         "the server rejected our request due to an error in our request",
                         422);
-        server.next(422, said, Map.of());
+        server.next(422, message, Map.of());
         assertThat(
                         failure(
                                         cluster.patch(
@@ -141,7 +141,7 @@ class KubernetesClusterTest extends ClusterScene {
                                                 JsonPatch.create().testVersion("7")))
                                 .reason())
                 .isEqualTo(Reason.CONFLICT);
-        server.next(422, said, Map.of());
+        server.next(422, message, Map.of());
         assertThat(
                         failure(
                                         cluster.patch(
@@ -229,7 +229,7 @@ class KubernetesClusterTest extends ClusterScene {
     }
 
     @Test
-    void silence_ends_at_the_deadline_and_says_nothing_of_the_object(Vertx vertx) {
+    void a_call_without_a_response_ends_at_the_deadline_with_an_unknown_result(Vertx vertx) {
         server.held = new CountDownLatch(1);
         Duration deadline = Duration.ofSeconds(1);
         try (KubernetesCluster hasty =
@@ -370,14 +370,14 @@ class KubernetesClusterTest extends ClusterScene {
     }
 
     @Test
-    void another_cluster_than_expected_is_noticed_and_told_nothing(Vertx vertx) {
+    void an_unexpected_cluster_is_detected_and_receives_no_calls(Vertx vertx) {
         String expected = "11111111-1111-1111-1111-111111111111";
         try (KubernetesCluster other =
                 KubernetesCluster.of(vertx, "x", server.kubeconfig(), DEADLINE, expected)) {
             assertThat(other.siteId()).contains("11111111-111");
-            String answer = "{\"metadata\":{\"uid\":\"22222222-2222-2222-2222-222222222222\"}}";
-            server.next(200, answer, Map.of());
-            server.next(200, answer, Map.of());
+            String response = "{\"metadata\":{\"uid\":\"22222222-2222-2222-2222-222222222222\"}}";
+            server.next(200, response, Map.of());
+            server.next(200, response, Map.of());
             assertThat(failure(other.identify()).reason()).isEqualTo(Reason.WRONG_CLUSTER);
             assertThat(failure(other.get(ResourceKind.CONFIG_MAP, "ns", "a")).reason())
                     .isEqualTo(Reason.WRONG_CLUSTER);

@@ -31,7 +31,7 @@ class KubernetesFollowTest extends ClusterScene {
 
     private static final Duration A_MOMENT = Duration.ofMillis(2);
     private static final int FLOOD = 10_000;
-    private final List<String> seen = new CopyOnWriteArrayList<>();
+    private final List<String> observed = new CopyOnWriteArrayList<>();
 
     @Test
     void follows_from_a_list_in_pages_through_changes() {
@@ -112,14 +112,14 @@ class KubernetesFollowTest extends ClusterScene {
             server.emit(
                     Arrays.copyOfRange(event, 0, cut),
                     Arrays.copyOfRange(event, cut, event.length));
-            int told = 2 + cut - from;
-            await().pollInterval(A_MOMENT).atMost(TIMEOUT).until(() -> seen.size() == told);
+            int reported = 2 + cut - from;
+            await().pollInterval(A_MOMENT).atMost(TIMEOUT).until(() -> observed.size() == reported);
         }
-        assertThat(seen.subList(1, seen.size())).containsOnly("n=café 漢 😀");
+        assertThat(observed.subList(1, observed.size())).containsOnly("n=café 漢 😀");
     }
 
     @Test
-    void of_a_flood_little_is_told_and_the_last_word_is() {
+    void a_flood_of_changes_is_coalesced_and_the_last_one_is_delivered() {
         follow();
         await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         ByteArrayOutputStream flood = new ByteArrayOutputStream();
@@ -128,8 +128,8 @@ class KubernetesFollowTest extends ClusterScene {
                     ScriptedApiServer.event("MODIFIED", server.configMap("a", String.valueOf(i))));
         }
         server.emit(flood.toByteArray());
-        await().atMost(TIMEOUT).until(() -> seen.getLast().equals("a=" + FLOOD));
-        assertThat(seen).hasSizeLessThan(FLOOD / 10);
+        await().atMost(TIMEOUT).until(() -> observed.getLast().equals("a=" + FLOOD));
+        assertThat(observed).hasSizeLessThan(FLOOD / 10);
     }
 
     @Test
@@ -167,7 +167,7 @@ class KubernetesFollowTest extends ClusterScene {
                                                                                 "resourceVersion="
                                                                                         + version
                                                                                         + "&")));
-        assertThat(seen).containsExactly("listed", "a=1");
+        assertThat(observed).containsExactly("listed", "a=1");
         assertThat(server.requests.stream().filter(r -> !r.query().contains("watch"))).hasSize(1);
     }
 
@@ -204,7 +204,7 @@ class KubernetesFollowTest extends ClusterScene {
         follow();
         awaitSeen("a=1", "b=1", "listed");
         server.stop();
-        await().atMost(TIMEOUT).until(() -> seen.contains("lost UNREACHABLE"));
+        await().atMost(TIMEOUT).until(() -> observed.contains("lost UNREACHABLE"));
         server.objects.remove("a");
         server.put("c", "1");
         server.start();
@@ -220,11 +220,12 @@ class KubernetesFollowTest extends ClusterScene {
         for (int i = 0; i < 8; i++) {
             follow();
         }
-        await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "listed") == 8);
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(observed, "listed") == 8);
         server.stop();
-        await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "lost UNREACHABLE") == 8);
+        await().atMost(TIMEOUT)
+                .until(() -> Collections.frequency(observed, "lost UNREACHABLE") == 8);
         server.start();
-        await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "listed") == 16);
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(observed, "listed") == 16);
     }
 
     /** A watch from the last version would wait until the restored etcd has reached it again. */
@@ -237,7 +238,7 @@ class KubernetesFollowTest extends ClusterScene {
         follow();
         awaitSeen("a=new", "b=new", "listed");
         server.stop();
-        await().atMost(TIMEOUT).until(() -> seen.contains("lost UNREACHABLE"));
+        await().atMost(TIMEOUT).until(() -> observed.contains("lost UNREACHABLE"));
         server.restore(backup);
         server.start();
 
@@ -250,7 +251,7 @@ class KubernetesFollowTest extends ClusterScene {
     }
 
     @Test
-    void a_kind_that_is_not_installed_is_told_once_and_asked_for_again() {
+    void a_kind_that_is_not_installed_is_reported_once_and_asked_for_again() {
         server.next(404, STATUS.formatted("NotFound", "no such kind", 404), Map.of());
         server.next(404, STATUS.formatted("NotFound", "no such kind", 404), Map.of());
         follow();
@@ -276,7 +277,7 @@ class KubernetesFollowTest extends ClusterScene {
     }
 
     @Test
-    void nothing_is_told_after_close() {
+    void nothing_is_reported_after_close() {
         Watch watch = follow();
         awaitSeen("listed");
         await().atMost(TIMEOUT).until(() -> server.watches() == 1);
@@ -293,7 +294,7 @@ class KubernetesFollowTest extends ClusterScene {
                                 return true;
                             }
                         });
-        assertThat(seen).containsExactly("listed");
+        assertThat(observed).containsExactly("listed");
     }
 
     private Watch follow() {
@@ -311,27 +312,27 @@ class KubernetesFollowTest extends ClusterScene {
                 if (value.equals("bad")) {
                     throw new IllegalStateException("a bug in a follower");
                 }
-                seen.add(object.getMetadata().getName() + "=" + value);
+                observed.add(object.getMetadata().getName() + "=" + value);
             }
 
             @Override
             public void vanished(String namespace, String name) {
-                seen.add("-" + name);
+                observed.add("-" + name);
             }
 
             @Override
             public void listed() {
-                seen.add("listed");
+                observed.add("listed");
             }
 
             @Override
             public void lost(KubernetesFailure failure) {
-                seen.add("lost " + failure.reason());
+                observed.add("lost " + failure.reason());
             }
         };
     }
 
     private void awaitSeen(String... expected) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(seen).containsExactly(expected));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(observed).containsExactly(expected));
     }
 }

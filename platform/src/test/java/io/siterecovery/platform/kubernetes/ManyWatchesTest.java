@@ -45,7 +45,7 @@ class ManyWatchesTest {
     private final Set<HttpConnection> probed = ConcurrentHashMap.newKeySet();
 
     @Test
-    void calls_are_answered_and_probes_ask_each_connection(Vertx vertx, @TempDir Path dir)
+    void calls_complete_and_probes_check_each_connection(Vertx vertx, @TempDir Path dir)
             throws Exception {
         TestAuthority authority = new TestAuthority(dir);
         HttpServer server = ClusterScene.get(listen(vertx, authority));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ServerAddressesTest extends ClusterScene {
 
     @Test
-    void an_address_that_does_not_answer_is_passed_over(Vertx vertx) throws Exception {
+    void an_unreachable_address_is_skipped(Vertx vertx) throws Exception {
         answers(vertx, server.kubeconfig(SeveralAddresses.NAME, "localhost"));
     }
 

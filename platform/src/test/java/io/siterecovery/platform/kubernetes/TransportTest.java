@@ -60,7 +60,7 @@ class TransportTest {
     private final Set<HttpConnection> silent = ConcurrentHashMap.newKeySet();
     private final List<String> methods = new CopyOnWriteArrayList<>();
     private final List<HttpServerRequest> watches = new CopyOnWriteArrayList<>();
-    private final List<String> seen = new CopyOnWriteArrayList<>();
+    private final List<String> observed = new CopyOnWriteArrayList<>();
     private final List<KubernetesCluster> clients = new CopyOnWriteArrayList<>();
 
     /** Answers requests for the Lease called "odd". */
@@ -130,7 +130,7 @@ class TransportTest {
     }
 
     @Test
-    void a_server_that_is_too_busy_for_a_probe_is_reachable_while_it_answers_calls()
+    void a_server_that_is_too_busy_for_a_probe_is_reachable_while_calls_complete()
             throws Exception {
         KubernetesCluster cluster = client(port, DEADLINE);
         get(cluster.get(LEASE, "ns", "a"));
@@ -183,7 +183,7 @@ class TransportTest {
     }
 
     @Test
-    void an_answer_that_does_not_end_is_cancelled_and_a_watch_is_not() {
+    void a_response_that_does_not_end_is_cancelled_and_a_watch_is_not() {
         KubernetesCluster cluster = client(port, Duration.ofSeconds(2));
         follow(cluster);
         await().atMost(TIMEOUT).until(() -> watches.size() == 1);
@@ -198,7 +198,7 @@ class TransportTest {
     }
 
     @Test
-    void an_answer_above_64_mib_is_refused() {
+    void a_response_above_64_mib_is_refused() {
         odd = request -> writeForEver(request.response(), Buffer.buffer(new byte[1 << 20]));
 
         Future<?> call = client(port, Duration.ofMinutes(2)).get(LEASE, "ns", "odd");
@@ -220,7 +220,7 @@ class TransportTest {
             watches.getFirst().response().write(event);
         }
 
-        await().atMost(TIMEOUT).until(() -> seen.size() == 300);
+        await().atMost(TIMEOUT).until(() -> observed.size() == 300);
         assertThat(watches).hasSize(1);
     }
 
@@ -275,7 +275,7 @@ class TransportTest {
                 new Follower() {
                     @Override
                     public void observed(GenericKubernetesResource object) {
-                        seen.add(object.getMetadata().getName());
+                        observed.add(object.getMetadata().getName());
                     }
 
                     @Override

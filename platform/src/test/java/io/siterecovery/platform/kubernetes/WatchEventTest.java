@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class WatchEventTest {
 
     @Test
-    void of_several_words_on_one_object_only_the_last_is_read() {
+    void only_the_last_of_several_events_for_one_object_is_read() {
         assertThat(
                         lastOf(
                                 event("ADDED", "a", 1),
@@ -22,7 +22,7 @@ class WatchEventTest {
     }
 
     @Test
-    void that_an_object_went_is_told_even_if_there_is_another_one_of_its_name() {
+    void a_deletion_is_reported_even_if_another_object_has_the_same_name() {
         assertThat(
                         lastOf(
                                 event("MODIFIED", "a", 1),

@@ -30,7 +30,7 @@ class WatchLinesTest {
     }
 
     @Test
-    void a_line_without_its_end_is_not_told() {
+    void a_line_without_its_end_is_not_reported() {
         WatchLines lines = new WatchLines();
         assertThat(accept(lines, 0, 10)).isEmpty();
     }

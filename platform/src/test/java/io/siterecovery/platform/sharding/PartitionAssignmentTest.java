@@ -48,7 +48,7 @@ class PartitionAssignmentTest {
     }
 
     @Test
-    void each_deployment_belongs_to_exactly_one_partition_holder() {
+    void each_deployment_belongs_to_exactly_one_partition_owner() {
         List<PartitionAssignment> shares =
                 List.of(
                         new PartitionAssignment(EVERYBODY, PARTITIONS, Set.of(0, 3, 6, 9, 12, 15)),

@@ -42,15 +42,15 @@ final class SchemaReader {
     }
 
     private static ObjectNode fieldSchema(RecordComponent component) {
-        Schema says = component.getAnnotation(Schema.class);
-        if (says == null) {
+        Schema annotation = component.getAnnotation(Schema.class);
+        if (annotation == null) {
             throw new IllegalStateException(component + " has no @Schema");
         }
-        ObjectNode schema = node().put("description", says.value());
-        schema.setAll(typeSchema(component.getGenericType(), says));
-        if (!says.byDefault().isEmpty()) {
+        ObjectNode schema = node().put("description", annotation.value());
+        schema.setAll(typeSchema(component.getGenericType(), annotation));
+        if (!annotation.byDefault().isEmpty()) {
             try {
-                schema.set("default", JSON.readTree(says.byDefault()));
+                schema.set("default", JSON.readTree(annotation.byDefault()));
             } catch (JsonProcessingException e) {
                 throw new IllegalStateException(component + " has a default that is no JSON", e);
             }

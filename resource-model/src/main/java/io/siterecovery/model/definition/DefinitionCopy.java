@@ -309,8 +309,8 @@ public final class DefinitionCopy {
             spec.put("running", false);
         } else if (!strategy.asText().equals(RunStrategy.HALTED)) {
             ObjectNode annotations = copy.withObject("/metadata/annotations");
-            String noted = annotations.path(ApiGroups.RUN_STRATEGY).asText();
-            annotations.put(ApiGroups.RUN_STRATEGY, RunStrategy.own(strategy.asText(), noted));
+            String recorded = annotations.path(ApiGroups.RUN_STRATEGY).asText();
+            annotations.put(ApiGroups.RUN_STRATEGY, RunStrategy.own(strategy.asText(), recorded));
             spec.put("runStrategy", RunStrategy.HALTED);
         }
     }

@@ -161,11 +161,11 @@ public final class NodeSelectors {
     private static boolean compares(String requirement, Map<String, String> labels) {
         String[] parts = requirement.split("[<>]", 2);
         try {
-            int order =
+            int comparison =
                     Long.compare(
                             Long.parseLong(labels.getOrDefault(parts[0], "")),
                             Long.parseLong(parts[1].strip()));
-            return requirement.contains(">") ? order > 0 : order < 0;
+            return requirement.contains(">") ? comparison > 0 : comparison < 0;
         } catch (NumberFormatException notANumber) {
             return false;
         }

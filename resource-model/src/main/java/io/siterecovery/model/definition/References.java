@@ -66,9 +66,9 @@ public final class References {
      */
     static String revision(JsonNode vm, String field) {
         JsonNode matcher = vm.path("spec").path(field);
-        String wished = matcher.path("revisionName").asText();
-        if (!wished.isEmpty() || !matcher.isObject()) {
-            return wished;
+        String desired = matcher.path("revisionName").asText();
+        if (!desired.isEmpty() || !matcher.isObject()) {
+            return desired;
         }
         // Just after a resize, the status still has the revision of the previous instance type.
         JsonNode recorded = vm.at("/status/" + field + "Ref");

@@ -96,7 +96,7 @@ class DefinitionCopyTest {
     }
 
     @Test
-    void a_guest_stays_the_machine_that_it_was() throws IOException {
+    void a_guest_keeps_its_machine_identity() throws IOException {
         JsonNode vm = golden("in-vm-macs");
         Adaptation running =
                 new Adaptation(
@@ -180,7 +180,7 @@ class DefinitionCopyTest {
             """;
 
     @Test
-    void what_versions_of_kubevirt_write_differently_is_no_difference() throws IOException {
+    void formatting_differences_between_kubevirt_versions_are_ignored() throws IOException {
         ResourceKind kind = ResourceKind.VIRTUAL_MACHINE;
         JsonNode older =
                 YAML.readTree(

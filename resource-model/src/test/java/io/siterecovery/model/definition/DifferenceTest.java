@@ -25,7 +25,8 @@ class DifferenceTest {
                 "{data: {k: c2VjcmV0}}    | {data: {k: b3RoZXI=}} | data.k differs       | '{\"data\":{\"k\":\"c2VjcmV0\"}}'",
             })
     void differences_are_reported_by_path_and_removed_by_a_merge_patch(
-            String wanted, String found, String told, String patch) throws JsonProcessingException {
+            String wanted, String found, String reported, String patch)
+            throws JsonProcessingException {
         JsonNode want = new YAMLMapper().readTree(wanted);
         JsonNode have = new YAMLMapper().readTree(found);
         assertThat(
@@ -34,7 +35,7 @@ class DifferenceTest {
                                 Difference.between(want, have).stream()
                                         .map(Difference::toString)
                                         .toList()))
-                .isEqualTo(told);
+                .isEqualTo(reported);
         assertThat(Difference.patch(want, have)).hasToString(patch);
     }
 }

@@ -42,7 +42,7 @@ class NodeSelectorsTest {
                 "domain: {launchSecurity: {}} | kubevirt.io/s390-pv | false",
                 "{key: cpu-feature.node.kubevirt.io/avx, operator: Exists} | | true"
             })
-    void tells_which_nodes_a_vm_accepts(String placed, String selector, boolean fits)
+    void reports_which_nodes_a_vm_accepts(String placed, String selector, boolean fits)
             throws IOException {
         String spec = placed.startsWith("{") ? AFFINITY.replace("EXPRESSION", placed) : placed;
         List<String> selectors = NodeSelectors.of(YAML.readTree("{" + spec + "}"));
@@ -70,7 +70,7 @@ class NodeSelectorsTest {
             })
     void nodes_need_the_label_by_which_vms_are_grouped_or_spread(
             String placed, String selector, boolean fits) throws IOException {
-        tells_which_nodes_a_vm_accepts(
+        reports_which_nodes_a_vm_accepts(
                 placed.replace("REQUIRED", "requiredDuringSchedulingIgnoredDuringExecution"),
                 selector,
                 fits);

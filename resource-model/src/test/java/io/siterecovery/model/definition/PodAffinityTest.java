@@ -33,7 +33,7 @@ class PodAffinityTest {
                 "labelSelector: {matchLabels: {app: db}}, matchLabelKeys: [shard] | host app=db,shard=1",
                 "labelSelector: {matchLabels: {app: db}}, mismatchLabelKeys: [shard] | "
             })
-    void tells_the_rules_that_keep_vms_of_one_kind_apart(String term, String rule)
+    void reports_the_rules_that_keep_vms_of_one_kind_apart(String term, String rule)
             throws IOException {
         String vm =
                 """
@@ -63,7 +63,7 @@ class PodAffinityTest {
                 "labelSelector: {matchLabels: {app: db}}, namespaces: [other] | other app=db",
                 "labelSelector: {matchLabels: {app: cache}}, namespaceSelector: {} | "
             })
-    void tells_the_pods_beside_which_a_vm_runs(String term, String rule) throws IOException {
+    void reports_the_pods_beside_which_a_vm_runs(String term, String rule) throws IOException {
         String vm =
                 """
                 metadata: {name: db-1, namespace: shop}

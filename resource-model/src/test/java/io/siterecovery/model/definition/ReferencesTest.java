@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ReferencesTest {
 
     @Test
-    void finds_all_that_a_machine_cannot_start_without() throws JsonProcessingException {
+    void finds_all_that_a_vm_cannot_start_without() throws JsonProcessingException {
         assertThat(
                         of(
                                 """
@@ -120,8 +120,7 @@ class ReferencesTest {
     }
 
     @Test
-    void finds_what_is_said_elsewhere_than_in_volumes_and_networks()
-            throws JsonProcessingException {
+    void finds_references_outside_volumes_and_networks() throws JsonProcessingException {
         assertThat(
                         of(
                                 """

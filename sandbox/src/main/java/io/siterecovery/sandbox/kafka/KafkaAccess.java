@@ -111,7 +111,7 @@ public final class KafkaAccess {
     }
 
     public void allow(String user, ResourcePattern pattern, Set<AclOperation> operations) {
-        Set<AclBinding> wished =
+        Set<AclBinding> desired =
                 operations.stream()
                         .map(
                                 operation ->
@@ -123,11 +123,11 @@ public final class KafkaAccess {
                                                         operation,
                                                         AclPermissionType.ALLOW)))
                         .collect(Collectors.toSet());
-        get(admin.createAcls(wished).all());
+        get(admin.createAcls(desired).all());
         until(
                 "rights of " + user + " hold",
                 () ->
-                        wished.stream()
+                        desired.stream()
                                 .allMatch(
                                         acl ->
                                                 get(admin.describeAcls(acl.toFilter()).values())
@@ -150,9 +150,9 @@ public final class KafkaAccess {
         }
     }
 
-    private static <T> T get(KafkaFuture<T> answer) {
+    private static <T> T get(KafkaFuture<T> result) {
         try {
-            return answer.get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+            return result.get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause
                     ? cause

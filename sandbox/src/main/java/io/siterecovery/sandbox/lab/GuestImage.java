@@ -92,7 +92,7 @@ final class GuestImage {
         try {
             Awaitility.await()
                     .dontCatchUncaughtExceptions()
-                    .atMost(Shell.PATIENCE)
+                    .atMost(Shell.TIMEOUT)
                     .failFast(() -> !qemu.isAlive() || shows(console, "lab: failed"))
                     .until(() -> shows(console, "lab: ready"));
         } catch (ConditionTimeoutException | TerminalFailureException _) {

@@ -51,14 +51,14 @@ final class Initramfs {
         }
         root.file("secret", (secret + "\n").getBytes(UTF_8));
         root.file("etc/drbd.conf", DRBD_CONF.getBytes(UTF_8));
-        var order = new StringBuilder();
+        var request = new StringBuilder();
         for (Map.Entry<String, Path> module : files.modules().entrySet()) {
             root.file("modules/" + module.getKey() + ".ko", Files.readAllBytes(module.getValue()));
             // No handlers are configured, but their calls must appear in events2.
-            order.append(module.getKey())
+            request.append(module.getKey())
                     .append(module.getKey().equals("drbd") ? " usermode_helper=/bin/true\n" : "\n");
         }
-        root.file("modules/order", order.toString().getBytes(UTF_8));
+        root.file("modules/order", request.toString().getBytes(UTF_8));
         for (Path program : files.programs()) {
             root.file("bin/" + program.getFileName(), Files.readAllBytes(program));
             for (String library : libraries(program)) {

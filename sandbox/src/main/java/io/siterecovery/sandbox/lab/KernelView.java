@@ -49,7 +49,7 @@ final class KernelView {
 
     /** Waits until the first volume of a peer has this value; false if that takes too long. */
     synchronized boolean await(String resource, String peer, String field, String value) {
-        long end = System.nanoTime() + Shell.PATIENCE.toNanos();
+        long end = System.nanoTime() + Shell.TIMEOUT.toNanos();
         try {
             while (!value.equals(
                     objects.getOrDefault(new Key(resource, "0", peer), Map.of()).get(field))) {

@@ -43,7 +43,7 @@ public final class Lab implements DrbdHosts {
     private final Map<String, Placement> created = new ConcurrentHashMap<>();
 
     /** Also resources that others made with drbdsetup. They exist while their nodes are off. */
-    private final Set<String> seen = ConcurrentHashMap.newKeySet();
+    private final Set<String> visited = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Object> switches = new ConcurrentHashMap<>();
     private final Map<String, String> boots = new ConcurrentHashMap<>();
@@ -57,7 +57,9 @@ public final class Lab implements DrbdHosts {
         image = new GuestImage(files, folder, network);
         guests = new Guests(folder, image, network);
         writers =
-                new Writers(guests::on, place -> disk(place.node(), place.disk().split(":", 2)[1]));
+                new Writers(
+                        guests::on,
+                        location -> disk(location.node(), location.disk().split(":", 2)[1]));
         standIns = new ControlServer(this, new GuestStreams(guests));
     }
 
@@ -238,7 +240,7 @@ public final class Lab implements DrbdHosts {
     /** The nodes with a disk must be on and reach each other. */
     @Override
     public void create(ResourceDefinition definition) {
-        if (!seen.add(definition.name())) {
+        if (!visited.add(definition.name())) {
             throw new IllegalArgumentException("resource exists: " + definition.name());
         }
         var placement =
@@ -299,12 +301,12 @@ public final class Lab implements DrbdHosts {
             placement.backingVolumes(node).forEach(guests.node(node).disk()::release);
         }
         writers.deleted(resource);
-        seen.remove(resource);
+        visited.remove(resource);
     }
 
     @Override
     public boolean exists(String resource) {
-        return seen.contains(resource);
+        return visited.contains(resource);
     }
 
     @Override
@@ -334,10 +336,10 @@ public final class Lab implements DrbdHosts {
             return Optional.of(
                     "open(/dev/drbd/by-res/%s/%d): No such device".formatted(resource, volume));
         }
-        Place place = Place.of(node, resource, volume);
-        Optional<String> refusal = writers.open(place, device.get());
+        Place location = Place.of(node, resource, volume);
+        Optional<String> refusal = writers.open(location, device.get());
         if (created.containsKey(resource)) {
-            writers.write(place, place.disk());
+            writers.write(location, location.disk());
         }
         return refusal;
     }
@@ -401,7 +403,7 @@ public final class Lab implements DrbdHosts {
     }
 
     private void changed(String resource) {
-        seen.add(resource);
+        visited.add(resource);
         listeners.forEach(listener -> listener.resourceChanged(resource));
     }
 

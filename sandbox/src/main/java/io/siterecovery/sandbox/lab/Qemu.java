@@ -72,7 +72,7 @@ final class Qemu implements AutoCloseable {
 
     /** Waits for the monitor, and returns the port on loopback that leads to the guest's shell. */
     int awaitShellPort() throws IOException {
-        answer();
+        readResponse();
         return FORWARDED
                 .matcher(ask("info usernet"))
                 .results()
@@ -85,10 +85,10 @@ final class Qemu implements AutoCloseable {
     String ask(String command) throws IOException {
         process.getOutputStream().write((command + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
-        return answer();
+        return readResponse();
     }
 
-    private String answer() throws IOException {
+    private String readResponse() throws IOException {
         InputStream in = process.getInputStream();
         var text = new StringBuilder();
         while (text.indexOf(PROMPT, Math.max(0, text.length() - PROMPT.length())) < 0) {

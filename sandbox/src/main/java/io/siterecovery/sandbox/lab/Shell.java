@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class Shell implements AutoCloseable {
 
     /** Generous, because an emulated guest on a busy machine is slow. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Socket socket;
     private final BufferedReader in;
@@ -31,7 +31,7 @@ final class Shell implements AutoCloseable {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         try {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             send(secret + "\n");
             if (!next().equals(secret)) {

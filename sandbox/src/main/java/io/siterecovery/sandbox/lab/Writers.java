@@ -60,17 +60,17 @@ final class Writers implements WriteLog {
     }
 
     /** Empty when the device is open now, else the refusal. */
-    Optional<String> open(Place place, String device) {
-        if (open.containsKey(place)) {
+    Optional<String> open(Place location, String device) {
+        if (open.containsKey(location)) {
             return Optional.empty();
         }
         try {
             Guest guest =
-                    guests.apply(place.node())
+                    guests.apply(location.node())
                             .orElseThrow(() -> new IOException("the node is off"));
-            var writer = new Writer(place.node(), device, guest.shell().withoutDeadline());
+            var writer = new Writer(location.node(), device, guest.shell().withoutDeadline());
             Optional<String> refusal = writer.open();
-            if (refusal.isEmpty() && !register(place, writer, guest)) {
+            if (refusal.isEmpty() && !register(location, writer, guest)) {
                 writer.close();
             }
             return refusal;
@@ -79,52 +79,53 @@ final class Writers implements WriteLog {
         }
     }
 
-    private synchronized boolean register(Place place, Writer writer, Guest guest) {
-        if (!guests.apply(place.node()).equals(Optional.of(guest))
-                || open.putIfAbsent(place, writer) != null) {
+    private synchronized boolean register(Place location, Writer writer, Guest guest) {
+        if (!guests.apply(location.node()).equals(Optional.of(guest))
+                || open.putIfAbsent(location, writer) != null) {
             return false;
         }
-        place.resource().ifPresent(resource -> uses.note(place.node(), resource, Use.OPENED));
+        location.resource()
+                .ifPresent(resource -> uses.track(location.node(), resource, Use.OPENED));
         return true;
     }
 
     /** Lets the writer of an open device begin, and returns its ledger. */
-    Optional<Ledger> write(Place place, String ledger) {
+    Optional<Ledger> write(Place location, String ledger) {
         Optional<Ledger> used =
-                at(place)
+                at(location)
                         .map(
                                 writer ->
                                         writer.write(
                                                 ledgers.computeIfAbsent(
                                                         ledger, _ -> new Ledger())));
-        used.ifPresent(one -> byDisk.put(place.disk(), one));
+        used.ifPresent(one -> byDisk.put(location.disk(), one));
         return used;
     }
 
-    void close(Place place) {
-        at(place)
+    void close(Place location) {
+        at(location)
                 .ifPresent(
                         writer -> {
                             writer.close();
-                            forget(place, writer);
+                            forget(location, writer);
                         });
     }
 
     synchronized void poweredOff(String node) {
         open.forEach(
-                (place, writer) -> {
-                    if (place.node().equals(node)) {
+                (location, writer) -> {
+                    if (location.node().equals(node)) {
                         writer.abandon();
-                        forget(place, writer);
+                        forget(location, writer);
                     }
                 });
     }
 
-    private synchronized void forget(Place place, Writer writer) {
-        if (open.remove(place, writer)) {
-            place.resource()
-                    .filter(resource -> !resourcesOn(place.node()).contains(resource))
-                    .ifPresent(resource -> uses.note(place.node(), resource, Use.CLOSED));
+    private synchronized void forget(Place location, Writer writer) {
+        if (open.remove(location, writer)) {
+            location.resource()
+                    .filter(resource -> !resourcesOn(location.node()).contains(resource))
+                    .ifPresent(resource -> uses.track(location.node(), resource, Use.CLOSED));
         }
     }
 
@@ -134,14 +135,14 @@ final class Writers implements WriteLog {
         ledgers.keySet().removeIf(disk -> isOf(disk, resource));
     }
 
-    Optional<Writer> at(Place place) {
-        return Optional.ofNullable(open.get(place));
+    Optional<Writer> at(Place location) {
+        return Optional.ofNullable(open.get(location));
     }
 
     List<String> resourcesOn(String node) {
         return open.keySet().stream()
-                .filter(place -> place.node().equals(node))
-                .flatMap(place -> place.resource().stream())
+                .filter(location -> location.node().equals(node))
+                .flatMap(location -> location.resource().stream())
                 .distinct()
                 .sorted()
                 .toList();
@@ -178,22 +179,22 @@ final class Writers implements WriteLog {
 
     @Override
     public void opened(String vm, String node, List<String> disks, Object site) {
-        List<Place> places = disks.stream().map(disk -> new Place(node, disk)).toList();
-        List<Place> before = running.put(new Instance(vm, site), places);
+        List<Place> locations = disks.stream().map(disk -> new Place(node, disk)).toList();
+        List<Place> before = running.put(new Instance(vm, site), locations);
         if (before != null) {
-            closePlain(before.stream().filter(place -> !places.contains(place)).toList());
+            closePlain(before.stream().filter(location -> !locations.contains(location)).toList());
         }
         List<Ledger> used = new ArrayList<>();
-        for (Place place : places) {
-            if (place.resource().isEmpty()) {
-                open(place, plainDevices.apply(place));
+        for (Place location : locations) {
+            if (location.resource().isEmpty()) {
+                open(location, plainDevices.apply(location));
             }
             Optional<Ledger> ledger =
-                    write(place, "disk %d of %s".formatted(places.indexOf(place), vm));
+                    write(location, "disk %d of %s".formatted(locations.indexOf(location), vm));
             ledger.ifPresent(used::add);
             if (ledger.isEmpty() && guests.apply(node).isPresent()) {
                 withoutDisk.addIfAbsent(
-                        "%s started on %s without %s".formatted(vm, node, place.disk()));
+                        "%s started on %s without %s".formatted(vm, node, location.disk()));
             }
         }
         if (!used.isEmpty()) {
@@ -206,8 +207,8 @@ final class Writers implements WriteLog {
         closePlain(Optional.ofNullable(running.remove(new Instance(vm, site))).orElse(List.of()));
     }
 
-    private void closePlain(List<Place> places) {
-        places.stream().filter(place -> place.resource().isEmpty()).forEach(this::close);
+    private void closePlain(List<Place> locations) {
+        locations.stream().filter(location -> location.resource().isEmpty()).forEach(this::close);
     }
 
     @Override

@@ -119,8 +119,8 @@ final class ClusterApi implements AutoCloseable {
         return client;
     }
 
-    <T> T read(Response answer, Class<T> type) {
-        return json.unmarshal(answer.body(), type);
+    <T> T read(Response response, Class<T> type) {
+        return json.unmarshal(response.body(), type);
     }
 
     CompletableFuture<Response> create(String path, Object body) {

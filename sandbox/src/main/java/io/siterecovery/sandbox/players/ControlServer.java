@@ -129,10 +129,10 @@ public final class ControlServer implements AutoCloseable {
             List<String> arguments = words.subList(5, words.size());
             boolean events = !arguments.isEmpty() && arguments.getFirst().equals("events2");
             if (words.get(4).equals("drbdsetup") && events) {
-                Optional<Output> answer =
+                Optional<Output> result =
                         streams.events2(node, arguments.subList(1, arguments.size()), in, out);
-                if (answer.isPresent()) {
-                    once(answer.get(), out);
+                if (result.isPresent()) {
+                    once(result.get(), out);
                 }
             } else if (words.get(4).equals("how-it-ended")) {
                 once(streams.end(node), out);

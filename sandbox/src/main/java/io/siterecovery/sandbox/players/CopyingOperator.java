@@ -141,12 +141,12 @@ final class CopyingOperator {
         String node = node(primary.getKey(), name);
         long left = drbd.resources().outOfSyncBytes(node, resource);
         boolean connected = drbd.resources().isConnected(node, resource);
-        boolean wished = primary.getValue().at("/spec/cutover").asBoolean();
+        boolean desired = primary.getValue().at("/spec/cutover").asBoolean();
         boolean inUse = isInUse(resource);
         String source = primary.getValue().at("/spec/sourcePVC").asText();
         boolean isAdopted = source.isEmpty();
         boolean isCopied = left == 0 && connected;
-        if (wished && !open.contains(name) && (isAdopted || isCopied)) {
+        if (desired && !open.contains(name) && (isAdopted || isCopied)) {
             if (!isAdopted) {
                 drbd.writes()
                         .copy(
@@ -154,7 +154,7 @@ final class CopyingOperator {
                                 contentOf(resource));
             }
             open.add(name);
-        } else if (!wished && open.contains(name) && !inUse) {
+        } else if (!desired && open.contains(name) && !inUse) {
             open.remove(name);
             putAside(name, resource, both.keySet());
         }
@@ -168,7 +168,7 @@ final class CopyingOperator {
                     !connected
                             ? "no connection to "
                                     + one.getValue().at("/spec/peer/endpoint").asText()
-                            : isOpen && !wished ? "the frontend claim is in use" : "");
+                            : isOpen && !desired ? "the frontend claim is in use" : "");
             status.put("drbdResource", resource);
             status.put("frontendPVC", frontend(name));
             status.put("backingPVC", backing(name));

@@ -23,13 +23,13 @@ public final class DeviceUses {
     private final List<Event> events = new ArrayList<>();
 
     /** Notes a change. Must be called after each call that may open or close a replica. */
-    synchronized void note(Replica replica, boolean wasOpen) {
+    synchronized void track(Replica replica, boolean wasOpen) {
         if (replica.open() != wasOpen) {
-            note(replica.node, replica.resource.name, wasOpen ? Use.CLOSED : Use.OPENED);
+            track(replica.node, replica.resource.name, wasOpen ? Use.CLOSED : Use.OPENED);
         }
     }
 
-    public synchronized void note(String node, String resource, Use use) {
+    public synchronized void track(String node, String resource, Use use) {
         events.add(new Event(System.nanoTime(), node, resource, use));
     }
 

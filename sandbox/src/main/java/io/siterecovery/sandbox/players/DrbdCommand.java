@@ -107,10 +107,10 @@ final class DrbdCommand {
                                     : Optional.of("");
                     default -> Optional.of("");
                 };
-        return refusal.equals(Optional.of("")) ? unknown(arguments) : answer(resource, refusal);
+        return refusal.equals(Optional.of("")) ? unknown(arguments) : respond(resource, refusal);
     }
 
-    static Output answer(String resource, Optional<String> refusal) {
+    static Output respond(String resource, Optional<String> refusal) {
         return refusal.map(
                         why ->
                                 new Output(

@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.siterecovery.operator.core.Manifests;
+import io.siterecovery.operator.core.ReplicaManifests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ public final class DrbdOperator implements AutoCloseable {
     public static final String DRIVER = "drbd.io";
 
     /** Storage class of the frontend PVCs. */
-    public static final String STORAGE_CLASS = Manifests.FRONTEND_CLASS;
+    public static final String STORAGE_CLASS = ReplicaManifests.FRONTEND_CLASS;
 
     /** The driver of ordinary disks, whose volumes exist on one cluster only. */
     public static final String PLAIN_DRIVER = "openshift-storage.rbd.csi.ceph.com";

@@ -91,7 +91,7 @@ public final class DrbdWorld implements DrbdHosts {
                 List<Replica> dead = dying.stream().flatMap(n -> resource.on(n).stream()).toList();
                 List<Replica> open = dead.stream().filter(Replica::open).toList();
                 resource.powerOff(dead);
-                open.forEach(replica -> kernels.uses.note(replica, true));
+                open.forEach(replica -> kernels.uses.track(replica, true));
             }
         }
         dying.forEach(node -> kernels.listeners.forEach(l -> l.powerChanged(node)));
@@ -346,7 +346,7 @@ public final class DrbdWorld implements DrbdHosts {
             refusal = replica.get().resource.roles.open(replica.get(), volume);
             // The guest writes from now on.
             kernels.accountWrites(replica.get().resource);
-            kernels.uses.note(replica.get(), before);
+            kernels.uses.track(replica.get(), before);
         }
         return refusal;
     }
@@ -361,7 +361,7 @@ public final class DrbdWorld implements DrbdHosts {
             ReplicatedResource of = replica.get().resource;
             kernels.accountWrites(of);
             of.roles.close(replica.get(), volume);
-            kernels.uses.note(replica.get(), true);
+            kernels.uses.track(replica.get(), true);
         }
         kernels.changed(resource);
     }

@@ -86,7 +86,7 @@ final class DrbdsetupActions {
                             onVolume(l -> l.owner.resource.resyncs.copyMarked(l.owner, l::equals));
                     default -> onLink(this::setProtocol);
                 };
-        return DrbdCommand.answer(resource, refusal);
+        return DrbdCommand.respond(resource, refusal);
     }
 
     private Optional<String> setProtocol(PeerLink link) {

@@ -81,14 +81,14 @@ final class EndpointPlayer implements WorkQueue.Work {
                                                                 uid))),
                         "addressType", "IPv4",
                         "endpoints", endpoints);
-        Response answer = ClusterApi.await(api.merge(path + "/" + name + "-vms", slice));
-        if (answer.missing()) {
-            answer = ClusterApi.await(api.create(path, slice));
+        Response response = ClusterApi.await(api.merge(path + "/" + name + "-vms", slice));
+        if (response.missing()) {
+            response = ClusterApi.await(api.create(path, slice));
         }
-        if (answer.ok()) {
+        if (response.ok()) {
             written.put(uid, endpoints);
         }
-        return answer.ok() || answer.missing() || answer.refused();
+        return response.ok() || response.missing() || response.refused();
     }
 
     /** A launcher pod has the labels of its VMI, and the VM's name. */

@@ -78,11 +78,11 @@ record FillPodPlayer(
                 ended(
                         container,
                         error.map(why -> "dd: can't open '" + write.group(2) + "': " + why));
-        ClusterApi.Response answer = ClusterApi.await(api.merge(path + "/status", ended));
-        if (answer.ok()) {
-            view.otherPods.wrote(api.read(answer, Pod.class));
+        ClusterApi.Response response = ClusterApi.await(api.merge(path + "/status", ended));
+        if (response.ok()) {
+            view.otherPods.wrote(api.read(response, Pod.class));
         }
-        return answer.ok() || answer.missing();
+        return response.ok() || response.missing();
     }
 
     private boolean isSchedulable(String machine) {

@@ -12,11 +12,11 @@ import java.util.Set;
  */
 final class GuestAgents {
 
-    private static final Set<String> ORDERS = Set.of("freeze", "unfreeze");
+    private static final Set<String> COMMANDS = Set.of("freeze", "unfreeze");
 
     /** The response to {@code …/virtualmachineinstances/<vm>/filesystemlist} or to a command. */
-    static Response answer(Request request) {
-        if (request.method().equals("PUT") && ORDERS.contains(request.path().getLast())) {
+    static Response respond(Request request) {
+        if (request.method().equals("PUT") && COMMANDS.contains(request.path().getLast())) {
             return new Response(200, VirtApi.NO_BODY);
         }
         ObjectNode list = JsonNodeFactory.instance.objectNode();

@@ -83,8 +83,8 @@ final class GuestWrites {
                         .filter(l -> !l.connected())
                         .map(l -> l.devices.get(volume))
                         .toList();
-        long most = bitmaps.stream().mapToLong(d -> d.outOfSyncKib).max().orElse(0);
-        long all = Math.min(resource.volumes.get(volume).sizeKib(), most + kib);
+        long max = bitmaps.stream().mapToLong(d -> d.outOfSyncKib).max().orElse(0);
+        long all = Math.min(resource.volumes.get(volume).sizeKib(), max + kib);
         bitmaps.forEach(d -> d.outOfSyncKib = all);
     }
 
@@ -111,17 +111,17 @@ final class GuestWrites {
 
     /** A guest starts to use the data that this replica can read. */
     void opened(Replica reader) {
-        noteLoss(
+        recordLoss(
                 Stream.concat(Stream.of(reader), reader.liveLinks().map(l -> l.peer))
                         .filter(Replica::upToDate));
     }
 
     /** A resync has begun to overwrite a replica. */
     void overwritten() {
-        noteLoss(resource.replicas.stream().filter(r -> r.diskful));
+        recordLoss(resource.replicas.stream().filter(r -> r.diskful));
     }
 
-    private void noteLoss(Stream<Replica> copies) {
+    private void recordLoss(Stream<Replica> copies) {
         copies.mapToLong(r -> r.contentKib)
                 .max()
                 .ifPresent(best -> lostKib = Math.max(lostKib, acknowledgedKib - best));

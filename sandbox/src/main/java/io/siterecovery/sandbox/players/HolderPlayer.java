@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.definition.NodeSelectors;
-import io.siterecovery.operator.core.Manifests;
 import io.siterecovery.operator.core.Placement;
+import io.siterecovery.operator.core.ReplicaManifests;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -259,7 +259,7 @@ final class HolderPlayer {
     }
 
     private static String vm(JsonNode pod) {
-        return namespace(pod) + "/" + pod.at("/metadata/labels").path(Manifests.VM).asText();
+        return namespace(pod) + "/" + pod.at("/metadata/labels").path(ReplicaManifests.VM).asText();
     }
 
     private static String path(JsonNode pod) {

@@ -69,13 +69,13 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
             return created.missing() || created.refused();
         }
         ClusterApi.await(api.merge(pods + "/" + pod + "/status", ended(fails, terminated)));
-        Response answer =
+        Response response =
                 ClusterApi.await(
                         api.merge(
                                 "/apis/batch/v1/namespaces/%s/jobs/%s/status"
                                         .formatted(name.namespace(), name.name()),
                                 Map.of("status", finished(fails, terminated))));
-        return answer.ok() || answer.missing();
+        return response.ok() || response.missing();
     }
 
     @Override
@@ -98,11 +98,11 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
     }
 
     private JsonNode read(String path) throws IOException, InterruptedException {
-        Response answer = ClusterApi.await(api.get(path));
-        if (!answer.ok() && !answer.missing()) {
+        Response response = ClusterApi.await(api.get(path));
+        if (!response.ok() && !response.missing()) {
             throw new IOException("cannot read " + path);
         }
-        return new ObjectMapper().readTree(answer.body());
+        return new ObjectMapper().readTree(response.body());
     }
 
     /** Null while the container runs. */

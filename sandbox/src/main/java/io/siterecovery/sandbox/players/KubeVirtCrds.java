@@ -57,9 +57,9 @@ final class KubeVirtCrds {
                         ResourceKind.NETWORK_ATTACHMENT));
         long deadline = System.nanoTime() + ESTABLISHED_WITHIN.toNanos();
         for (KubeVirtInstallation.Part part : KubeVirtInstallation.parts()) {
-            Response answer = answer(() -> api.create(part.path(), part.object()), deadline);
-            if (!answer.ok() && !answer.conflict()) {
-                throw new IOException("cannot install KubeVirt: " + answer.message());
+            Response response = respond(() -> api.create(part.path(), part.object()), deadline);
+            if (!response.ok() && !response.conflict()) {
+                throw new IOException("cannot install KubeVirt: " + response.message());
             }
         }
     }
@@ -102,9 +102,9 @@ final class KubeVirtCrds {
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + ESTABLISHED_WITHIN.toNanos();
         for (Map<String, ?> crd : all) {
-            Response answer = answer(() -> api.create(PATH, crd), deadline);
-            if (!answer.ok() && !answer.conflict()) {
-                throw new IOException("cannot install a definition: " + answer.message());
+            Response response = respond(() -> api.create(PATH, crd), deadline);
+            if (!response.ok() && !response.conflict()) {
+                throw new IOException("cannot install a definition: " + response.message());
             }
         }
         for (ResourceKind kind : kinds) {
@@ -113,7 +113,7 @@ final class KubeVirtCrds {
     }
 
     /** An API server that has just started may respond more slowly than the simulators' timeout. */
-    private static Response answer(Supplier<CompletableFuture<Response>> call, long deadline)
+    private static Response respond(Supplier<CompletableFuture<Response>> call, long deadline)
             throws IOException, InterruptedException {
         while (true) {
             try {
@@ -131,19 +131,19 @@ final class KubeVirtCrds {
         String list = "/apis/%s/%s?limit=1".formatted(kind.apiVersion(), kind.plural());
         String crd = PATH + "/" + kind.plural() + "." + kind.group();
         var never = new CountDownLatch(1);
-        while (!established(answer(() -> api.get(crd), deadline))
-                || !answer(() -> api.get(list), deadline).ok()) {
+        while (!established(respond(() -> api.get(crd), deadline))
+                || !respond(() -> api.get(list), deadline).ok()) {
             if (System.nanoTime() > deadline || never.await(50, TimeUnit.MILLISECONDS)) {
                 throw new IOException(kind.qualified() + " is not established");
             }
         }
     }
 
-    private static boolean established(Response answer) throws IOException {
-        if (!answer.ok()) {
+    private static boolean established(Response response) throws IOException {
+        if (!response.ok()) {
             return false;
         }
-        JsonNode conditions = MAPPER.readTree(answer.body()).at("/status/conditions");
+        JsonNode conditions = MAPPER.readTree(response.body()).at("/status/conditions");
         return conditions
                 .valueStream()
                 .anyMatch(

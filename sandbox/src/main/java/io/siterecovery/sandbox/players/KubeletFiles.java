@@ -26,7 +26,7 @@ record KubeletFiles(String node, DrbdHosts hosts, HolderPlayer holders) implemen
 
     @Override
     public Result run(List<String> command) throws IOException {
-        Result result = answer(command);
+        Result result = respond(command);
         if (!hosts.isPowered(node)) {
             // Unlike a failed command, which the operator would report.
             throw new IllegalStateException(node + " has no power");
@@ -34,7 +34,7 @@ record KubeletFiles(String node, DrbdHosts hosts, HolderPlayer holders) implemen
         return result;
     }
 
-    private Result answer(List<String> command) throws IOException {
+    private Result respond(List<String> command) throws IOException {
         String line = String.join(" ", command.stream().map(this::resolved).toList());
         if (line.equals("cat /proc/self/mountinfo")) {
             return new Result(0, mounts(), "");

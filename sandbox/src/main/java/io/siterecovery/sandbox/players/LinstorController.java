@@ -17,25 +17,25 @@ public final class LinstorController {
      * @param turn which of the free nodes it is this time
      */
     public static ResourceDefinition complete(
-            ResourceDefinition ordered, List<String> nodes, int turn) {
+            ResourceDefinition requested, List<String> nodes, int turn) {
         List<String> free =
                 nodes.stream()
-                        .filter(node -> !ordered.diskful().contains(node))
-                        .filter(node -> !ordered.diskless().contains(node))
+                        .filter(node -> !requested.diskful().contains(node))
+                        .filter(node -> !requested.diskless().contains(node))
                         .toList();
-        boolean even = ordered.diskful().size() % 2 == 0 && ordered.diskless().isEmpty();
+        boolean even = requested.diskful().size() % 2 == 0 && requested.diskless().isEmpty();
         List<String> diskless =
                 even && !free.isEmpty()
                         ? List.of(free.get(turn % free.size()))
-                        : ordered.diskless();
+                        : requested.diskless();
         boolean counts =
-                ordered.diskful().size() > 2
-                        || (ordered.diskful().size() == 2 && !diskless.isEmpty());
-        Options options = ordered.options();
+                requested.diskful().size() > 2
+                        || (requested.diskful().size() == 2 && !diskless.isEmpty());
+        Options options = requested.options();
         return new ResourceDefinition(
-                ordered.name(),
-                ordered.volumeBytes(),
-                ordered.diskful(),
+                requested.name(),
+                requested.volumeBytes(),
+                requested.diskful(),
                 diskless,
                 new Options(
                         options.protocol(),

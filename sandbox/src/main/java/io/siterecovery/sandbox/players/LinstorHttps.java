@@ -55,18 +55,18 @@ public final class LinstorHttps implements AutoCloseable {
             return;
         }
         request.body()
-                .compose(body -> vertx.executeBlocking(() -> answer(request, body), false))
+                .compose(body -> vertx.executeBlocking(() -> respond(request, body), false))
                 .onComplete(
-                        answer ->
+                        response ->
                                 request.response()
-                                        .setStatusCode(answer.code())
-                                        .end(answer.body().toString()),
+                                        .setStatusCode(response.code())
+                                        .end(response.body().toString()),
                         _ -> request.response().setStatusCode(500).end());
     }
 
-    private ProxiedService.Response answer(HttpServerRequest request, Buffer body)
+    private ProxiedService.Response respond(HttpServerRequest request, Buffer body)
             throws JsonProcessingException {
-        return controller.answer(
+        return controller.respond(
                 new ProxiedService.Request(
                         request.method().name(),
                         List.of(URI.create(request.uri()).getPath().substring(1).split("/", -1)),

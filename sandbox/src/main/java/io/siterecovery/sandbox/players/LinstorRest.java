@@ -88,7 +88,7 @@ public final class LinstorRest implements ProxiedService {
     }
 
     /** Sets the listener for all further calls. */
-    public void tell(LinstorCallListener next) {
+    public void setListener(LinstorCallListener next) {
         callListener = next;
     }
 
@@ -142,7 +142,7 @@ public final class LinstorRest implements ProxiedService {
     }
 
     @Override
-    public Response answer(Request request) {
+    public Response respond(Request request) {
         List<String> path = request.path().subList(1, request.path().size());
         String call = request.method() + " " + String.join("/", path);
         callListener.onCall(Stage.ASKED, call);
@@ -153,9 +153,9 @@ public final class LinstorRest implements ProxiedService {
         if (dead) {
             return LOST;
         }
-        Response answer = carryOut(request, path);
+        Response response = carryOut(request, path);
         callListener.onCall(Stage.DONE, call);
-        return dead ? LOST : answer;
+        return dead ? LOST : response;
     }
 
     private Response carryOut(Request request, List<String> path) {
@@ -252,16 +252,16 @@ public final class LinstorRest implements ProxiedService {
         return json;
     }
 
-    private Response takeSnapshots(JsonNode orders) {
+    private Response takeSnapshots(JsonNode requests) {
         InjectedFault now = fault.getAndSet(InjectedFault.NONE);
-        List<String> resources = orders.findValuesAsText("resource_name");
-        for (JsonNode order : orders) {
-            String resource = order.path("resource_name").asText();
+        List<String> resources = requests.findValuesAsText("resource_name");
+        for (JsonNode request : requests) {
+            String resource = request.path("resource_name").asText();
             if (drbd.resources().replicas(resource).isEmpty()) {
                 return refused(404, 301, "Resource definition '" + resource + "' not found.");
             }
             synchronized (this) {
-                if (snapshots.containsKey(key(resource, order.path("name").asText()))) {
+                if (snapshots.containsKey(key(resource, request.path("name").asText()))) {
                     return refused(500, 514, "A snapshot definition with the name exists");
                 }
             }
@@ -277,12 +277,12 @@ public final class LinstorRest implements ProxiedService {
             return LOST;
         }
         boolean resyncs = false;
-        for (JsonNode order : orders) {
+        for (JsonNode request : requests) {
             for (ReplicaState replica :
-                    drbd.resources().replicas(order.path("resource_name").asText())) {
+                    drbd.resources().replicas(request.path("resource_name").asText())) {
                 resyncs |=
                         drbd.linstor().isOnline(replica.node())
-                                && order.path("nodes")
+                                && request.path("nodes")
                                         .valueStream()
                                         .anyMatch(n -> n.asText().equals(replica.node()))
                                 && !replica.disk().equals("UpToDate");
@@ -290,11 +290,11 @@ public final class LinstorRest implements ProxiedService {
         }
         boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
         synchronized (this) {
-            for (JsonNode order : orders) {
-                String resource = order.path("resource_name").asText();
-                String name = order.path("name").asText();
+            for (JsonNode request : requests) {
+                String resource = request.path("resource_name").asText();
+                String name = request.path("name").asText();
                 List<String> nodes =
-                        order.path("nodes").valueStream().map(JsonNode::asText).toList();
+                        request.path("nodes").valueStream().map(JsonNode::asText).toList();
                 drbd.writes().bootDisks.copy(DrbdOperator.contentOf(resource), key(resource, name));
                 snapshots.put(
                         key(resource, name),
@@ -332,11 +332,11 @@ public final class LinstorRest implements ProxiedService {
 
     private Response definition(Request request, List<String> path) {
         if (path.size() == 1) {
-            JsonNode order = request.body().path("resource_definition");
-            String name = order.path("name").asText();
+            JsonNode requested = request.body().path("resource_definition");
+            String name = requested.path("name").asText();
             synchronized (this) {
                 definitions.put(name, List.of());
-                override(name, order.path("props"));
+                override(name, requested.path("props"));
             }
             return done(201);
         }
@@ -378,11 +378,11 @@ public final class LinstorRest implements ProxiedService {
         return found;
     }
 
-    private synchronized void change(String resource, JsonNode order) {
-        override(resource, order.path("override_props"));
+    private synchronized void change(String resource, JsonNode request) {
+        override(resource, request.path("override_props"));
         Map<String, String> known = properties.get(resource);
         if (known != null) {
-            order.path("delete_props").forEach(key -> known.remove(key.asText()));
+            request.path("delete_props").forEach(key -> known.remove(key.asText()));
             if (known.isEmpty()) {
                 properties.remove(resource);
             }
@@ -465,21 +465,21 @@ public final class LinstorRest implements ProxiedService {
 
     /** The deletion of something that does not exist succeeds with a warning. */
     private static Response absent() {
-        ArrayNode answer = JSON.arrayNode();
-        answer.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
-        return new Response(200, answer);
+        ArrayNode response = JSON.arrayNode();
+        response.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
+        return new Response(200, response);
     }
 
     private static Response done(int code) {
-        ArrayNode answer = JSON.arrayNode();
-        answer.addObject().put("ret_code", 17_563_649L).put("message", "done");
-        return new Response(code, answer);
+        ArrayNode response = JSON.arrayNode();
+        response.addObject().put("ret_code", 17_563_649L).put("message", "done");
+        return new Response(code, response);
     }
 
     /** The errors are listed among messages of success. */
     private static Response refused(int code, int why, String message) {
-        ArrayNode answer = (ArrayNode) done(code).body();
-        answer.addObject().put("ret_code", ERROR | why).put("message", message);
-        return new Response(code, answer);
+        ArrayNode response = (ArrayNode) done(code).body();
+        response.addObject().put("ret_code", ERROR | why).put("message", message);
+        return new Response(code, response);
     }
 }

@@ -39,15 +39,15 @@ final class NodePlayer implements WorkQueue.Work {
             }
         }
         String ready = drbd.isPowered(name) ? "True" : "Unknown";
-        if (node.filter(n -> says(n, ready) && !hasUnreportedBoot(n, drbd)).isPresent()) {
+        if (node.filter(n -> reports(n, ready) && !hasUnreportedBoot(n, drbd)).isPresent()) {
             return true;
         }
-        Response answer =
+        Response response =
                 ClusterApi.await(api.merge(PATH + "/" + name + "/status", status(name, ready)));
-        if (answer.ok()) {
-            view.nodes.wrote(api.read(answer, Node.class));
+        if (response.ok()) {
+            view.nodes.wrote(api.read(response, Node.class));
         }
-        return answer.ok();
+        return response.ok();
     }
 
     /** Whether the host is on, and its Node does not show this boot yet. */
@@ -59,7 +59,7 @@ final class NodePlayer implements WorkQueue.Work {
                         || !drbd.bootId(name).equals(node.getStatus().getNodeInfo().getBootID()));
     }
 
-    private static boolean says(Node node, String ready) {
+    private static boolean reports(Node node, String ready) {
         return node.getStatus() != null
                 && node.getStatus().getConditions().stream()
                         .anyMatch(c -> c.getType().equals("Ready") && c.getStatus().equals(ready));

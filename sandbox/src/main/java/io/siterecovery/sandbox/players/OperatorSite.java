@@ -22,7 +22,7 @@ final class OperatorSite implements AutoCloseable {
     final List<String> nodes;
     private final ClusterApi api;
     private Map<String, ObjectNode> volumes = Map.of();
-    private boolean answers;
+    private boolean reachable;
 
     OperatorSite(String name, String kubeconfig, List<String> nodes) {
         this.name = name;
@@ -48,16 +48,16 @@ final class OperatorSite implements AutoCloseable {
                         (ObjectNode) item);
             }
             volumes = found;
-            answers = true;
+            reachable = true;
         } catch (IOException silent) {
-            answers = false;
+            reachable = false;
         }
         return volumes;
     }
 
     /** Whether its API server answered the last time. */
     boolean answers() {
-        return answers;
+        return reachable;
     }
 
     /** Items of a list, each an object. */
@@ -90,7 +90,7 @@ final class OperatorSite implements AutoCloseable {
 
     void report(ObjectNode volume, Map<String, Object> status)
             throws IOException, InterruptedException {
-        if (answers && !JSON.valueToTree(status).equals(volume.path("status"))) {
+        if (reachable && !JSON.valueToTree(status).equals(volume.path("status"))) {
             report(path(volume), status);
         }
     }
@@ -110,8 +110,9 @@ final class OperatorSite implements AutoCloseable {
     String contentOf(String namespace, String claim) throws IOException, InterruptedException {
         JsonNode found = read(claims(namespace) + "/" + claim);
         String volume = found.at("/spec/volumeName").asText();
-        Response answer = expect(ClusterApi.await(api.get("/api/v1/persistentvolumes/" + volume)));
-        return DrbdOperator.contentOf(api.read(answer, PersistentVolume.class), name);
+        Response response =
+                expect(ClusterApi.await(api.get("/api/v1/persistentvolumes/" + volume)));
+        return DrbdOperator.contentOf(api.read(response, PersistentVolume.class), name);
     }
 
     /**
@@ -211,9 +212,9 @@ final class OperatorSite implements AutoCloseable {
     }
 
     void create(String path, Object body) throws IOException, InterruptedException {
-        Response answer = ClusterApi.await(api.create(path, body));
-        if (!answer.conflict()) {
-            expect(answer);
+        Response response = ClusterApi.await(api.create(path, body));
+        if (!response.conflict()) {
+            expect(response);
         }
     }
 
@@ -225,16 +226,16 @@ final class OperatorSite implements AutoCloseable {
         }
     }
 
-    private static Response expect(Response answer) throws IOException {
-        if (!answer.ok()) {
-            throw new IOException(answer.message());
+    private static Response expect(Response response) throws IOException {
+        if (!response.ok()) {
+            throw new IOException(response.message());
         }
-        return answer;
+        return response;
     }
 
-    private static JsonNode read(Response answer) {
+    private static JsonNode read(Response response) {
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

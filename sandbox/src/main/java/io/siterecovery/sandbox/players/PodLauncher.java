@@ -37,9 +37,9 @@ final class PodLauncher {
     Optional<Pod> create(VmKey vm, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
         String pods = "/api/v1/namespaces/%s/pods".formatted(vm.namespace());
-        Response answer = ClusterApi.await(api.create(pods, body(vm, vmi)));
-        return answer.ok()
-                ? Optional.of(view.pods.wrote(api.read(answer, Pod.class)))
+        Response response = ClusterApi.await(api.create(pods, body(vm, vmi)));
+        return response.ok()
+                ? Optional.of(view.pods.wrote(api.read(response, Pod.class)))
                 : Optional.empty();
     }
 
@@ -133,11 +133,11 @@ final class PodLauncher {
         return all;
     }
 
-    private boolean remembered(Response answer) {
-        if (answer.ok()) {
-            view.pods.wrote(api.read(answer, Pod.class));
+    private boolean remembered(Response response) {
+        if (response.ok()) {
+            view.pods.wrote(api.read(response, Pod.class));
         }
-        return answer.ok();
+        return response.ok();
     }
 
     private static boolean isOf(Pod pod, GenericKubernetesResource vmi) {

@@ -33,12 +33,13 @@ record PodScheduler(ClusterApi api, ClusterView view, VmInstances instances) {
                                 pod.getMetadata().getUid()),
                         "target",
                         Map.of("kind", "Node", "name", node));
-        Response answer = ClusterApi.await(api.create(PodLauncher.path(pod) + "/binding", binding));
-        if (answer.refused()) {
-            String message = "running Bind plugin \"DefaultBinder\": " + answer.message();
+        Response response =
+                ClusterApi.await(api.create(PodLauncher.path(pod) + "/binding", binding));
+        if (response.refused()) {
+            String message = "running Bind plugin \"DefaultBinder\": " + response.message();
             report(vm, vmi, pod, "SchedulerError", message);
         }
-        return answer.ok()
+        return response.ok()
                 && (unscheduled(vmi).isEmpty()
                         || ClusterApi.await(
                                 instances.setStatus(vm, vmi, Map.of("conditions", List.of()))));
@@ -55,13 +56,13 @@ record PodScheduler(ClusterApi api, ClusterView view, VmInstances instances) {
         Map<String, ?> status = Map.of("conditions", List.of(condition));
         // The version keeps a stale cache from marking a pod that has been bound.
         Map<String, ?> version = Map.of("resourceVersion", pod.getMetadata().getResourceVersion());
-        Response answer =
+        Response response =
                 ClusterApi.await(
                         api.merge(
                                 PodLauncher.path(pod) + "/status",
                                 Map.of("metadata", version, "status", status)));
-        if (answer.ok()) {
-            view.pods.wrote(api.read(answer, Pod.class));
+        if (response.ok()) {
+            view.pods.wrote(api.read(response, Pod.class));
             ClusterApi.await(instances.setStatus(vm, vmi, status));
         }
     }

@@ -82,7 +82,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
                         .sorted(Comparator.comparingLong(other -> -nodesAtSiteOf(other)))
                         .toList();
         int count = Integer.parseInt(parameter(storageClass, "placementcount").orElse("1"));
-        var ordered =
+        var requested =
                 new ResourceDefinition(
                         name,
                         List.of(bytes),
@@ -90,8 +90,8 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
                         List.of(),
                         new Options(Protocol.C, Quorum.OFF));
         return parameter(storageClass, "resource/quorum").filter("off"::equals).isPresent()
-                ? ordered
-                : LinstorController.complete(ordered, others.reversed(), 0);
+                ? requested
+                : LinstorController.complete(requested, others.reversed(), 0);
     }
 
     /** A site with a single node only breaks ties. */
@@ -157,8 +157,8 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
         Map<String, ?> change =
                 Map.of("resourceVersion", metadata.getResourceVersion(), "finalizers", finalizers);
         String path = VOLUMES + "/" + metadata.getName();
-        Response answer = ClusterApi.await(api.merge(path, Map.of("metadata", change)));
-        return answer.ok() || answer.missing();
+        Response response = ClusterApi.await(api.merge(path, Map.of("metadata", change)));
+        return response.ok() || response.missing();
     }
 
     private static boolean isIn(String phase, PersistentVolume volume) {
@@ -180,7 +180,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
             return false;
         }
         String path = VOLUMES + "/" + volume.getMetadata().getName();
-        Response answer = ClusterApi.await(api.delete(path, volume.getMetadata().getUid()));
-        return answer.ok() || answer.missing();
+        Response response = ClusterApi.await(api.delete(path, volume.getMetadata().getUid()));
+        return response.ok() || response.missing();
     }
 }

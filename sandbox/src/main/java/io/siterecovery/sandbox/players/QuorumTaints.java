@@ -73,9 +73,9 @@ final class QuorumTaints {
                                         "spec",
                                         Map.of("taints", taints)))
                         .thenAccept(
-                                (Response answer) -> {
-                                    if (answer.ok()) {
-                                        view.nodes.wrote(api.read(answer, Node.class));
+                                (Response response) -> {
+                                    if (response.ok()) {
+                                        view.nodes.wrote(api.read(response, Node.class));
                                     }
                                 });
     }

@@ -66,8 +66,8 @@ final class Resyncs {
         for (int i = 0; i < source.devices.size(); i++) {
             PeerDevice here = source.devices.get(i);
             PeerDevice there = target.devices.get(i);
-            long most = Math.max(distrusted, Math.max(here.outOfSyncKib, there.outOfSyncKib));
-            here.outOfSyncKib = Math.min(most, here.volume.sizeKib());
+            long max = Math.max(distrusted, Math.max(here.outOfSyncKib, there.outOfSyncKib));
+            here.outOfSyncKib = Math.min(max, here.volume.sizeKib());
             there.outOfSyncKib = here.outOfSyncKib;
         }
     }

@@ -26,7 +26,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
     }
 
     @Override
-    public Response answer(Request request) {
+    public Response respond(Request request) {
         if (!isUp.getAsBoolean()) {
             return failure(
                     503,
@@ -41,7 +41,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
         if (!request.method().equals("PUT")
                 || path.size() != 5
                 || !path.get(2).equals("virtualmachines")) {
-            return GuestAgents.answer(request);
+            return GuestAgents.respond(request);
         }
         try {
             Optional<GenericKubernetesResource> vm =

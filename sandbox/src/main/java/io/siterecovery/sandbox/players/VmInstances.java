@@ -66,7 +66,7 @@ final class VmInstances {
     /** Returns true if the VMI has exactly these finalizers afterwards, or is gone. */
     boolean setFinalizers(VmKey key, GenericKubernetesResource vmi, List<String> finalizers)
             throws IOException, InterruptedException {
-        Response answer =
+        Response response =
                 ClusterApi.await(
                         api.merge(
                                 KubeVirt.vmiPath(key.namespace(), key.name()),
@@ -78,14 +78,14 @@ final class VmInstances {
                                                 "finalizers",
                                                 finalizers))));
         // 409: another VMI has that name by now, so this one is gone.
-        if (answer.missing() || answer.conflict() || (answer.ok() && finalizers.isEmpty())) {
+        if (response.missing() || response.conflict() || (response.ok() && finalizers.isEmpty())) {
             view.vmis.deleted(vmi);
             return true;
         }
-        if (answer.ok()) {
-            view.vmis.wrote(api.read(answer, GenericKubernetesResource.class));
+        if (response.ok()) {
+            view.vmis.wrote(api.read(response, GenericKubernetesResource.class));
         }
-        return answer.ok();
+        return response.ok();
     }
 
     /** The network interfaces of a running guest, with an address that follows from its name. */

@@ -45,16 +45,16 @@ record VmObjects(ClusterApi api, ClusterView view) {
     private Response write(GenericKubernetesResource vm, String subresource, Map<String, ?> patch)
             throws IOException, InterruptedException {
         String path = KubeVirt.vmPath(vm.getMetadata().getNamespace(), vm.getMetadata().getName());
-        Response answer = ClusterApi.await(api.merge(path + subresource, patch));
-        if (answer.ok()) {
-            GenericKubernetesResource written = api.read(answer, GenericKubernetesResource.class);
+        Response response = ClusterApi.await(api.merge(path + subresource, patch));
+        if (response.ok()) {
+            GenericKubernetesResource written = api.read(response, GenericKubernetesResource.class);
             if (KubeVirt.isDeleting(written) && written.getMetadata().getFinalizers().isEmpty()) {
                 view.vms.deleted(written);
             } else {
                 view.vms.wrote(written);
             }
         }
-        return answer;
+        return response;
     }
 
     private static Map<String, String> version(GenericKubernetesResource vm) {

@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class VmPlayer implements WorkQueue.Work {
 
     interface Later {
-        void lookAgain(VmKey vm, Duration delay);
+        void requeue(VmKey vm, Duration delay);
     }
 
     private static final Map<String, String> NODE_NOT_READY =
@@ -157,13 +157,14 @@ final class VmPlayer implements WorkQueue.Work {
         }
         GenericKubernetesResource vm = wanted.orElseThrow();
         boolean halted = KubeVirt.desiredState(vm) == DesiredState.STOP;
-        Response answer = halted ? vms.switchOn(vm) : ClusterApi.await(instances.create(key, vm));
-        if (answer.ok() && !halted) {
+        Response response = halted ? vms.switchOn(vm) : ClusterApi.await(instances.create(key, vm));
+        if (response.ok() && !halted) {
             problems.clear(key);
-            return bringUp(key, view.vmis.wrote(api.read(answer, GenericKubernetesResource.class)));
+            return bringUp(
+                    key, view.vmis.wrote(api.read(response, GenericKubernetesResource.class)));
         }
-        if (answer.refused()) {
-            problem(key, vm, "FailedCreate", answer.message(), "Stopped");
+        if (response.refused()) {
+            problem(key, vm, "FailedCreate", response.message(), "Stopped");
         }
         return false;
     }
@@ -337,18 +338,18 @@ final class VmPlayer implements WorkQueue.Work {
 
     private boolean delete(VmKey key, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
-        Response answer =
+        Response response =
                 ClusterApi.await(
                         api.delete(
                                 KubeVirt.vmiPath(key.namespace(), key.name()),
                                 vmi.getMetadata().getUid()));
-        if (!answer.ok()) {
-            if (answer.missing()) {
+        if (!response.ok()) {
+            if (response.missing()) {
                 view.vmis.deleted(vmi);
             }
             return false;
         }
-        GenericKubernetesResource now = api.read(answer, GenericKubernetesResource.class);
+        GenericKubernetesResource now = api.read(response, GenericKubernetesResource.class);
         if (!"VirtualMachineInstance".equals(now.getKind())) {
             // A Status object: there was no finalizer, so it is gone already.
             view.vmis.deleted(vmi);
@@ -385,7 +386,7 @@ final class VmPlayer implements WorkQueue.Work {
             return false;
         }
         due.keySet().removeIf(step -> step.startsWith(vmi.getMetadata().getUid()));
-        later.lookAgain(key, Duration.ZERO);
+        later.requeue(key, Duration.ZERO);
         return clearUp(key);
     }
 
@@ -418,7 +419,7 @@ final class VmPlayer implements WorkQueue.Work {
         if (at - now <= 0) {
             return true;
         }
-        later.lookAgain(key, Duration.ofNanos(at - now));
+        later.requeue(key, Duration.ofNanos(at - now));
         return false;
     }
 

@@ -52,8 +52,8 @@ final class VmStatusPlayer implements WorkQueue.Work {
         return matches(vm, should) || isDone(vms.setStatus(vm, should));
     }
 
-    private static boolean isDone(Response answer) {
-        return answer.ok() || answer.missing();
+    private static boolean isDone(Response response) {
+        return response.ok() || response.missing();
     }
 
     private static Map<String, Object> status(

@@ -81,15 +81,16 @@ final class VolumeAttacher {
             }
         }
         for (Map.Entry<Disk, CompletableFuture<Response>> call : calls.entrySet()) {
-            Response answer = ClusterApi.await(call.getValue());
-            if (answer.conflict()) {
+            Response response = ClusterApi.await(call.getValue());
+            if (response.conflict()) {
                 String path = PATH + "/" + call.getKey().attachmentName(node);
-                answer = ClusterApi.await(api.get(path));
+                response = ClusterApi.await(api.get(path));
             }
-            if (!answer.ok()) {
-                return Optional.of(answer.message());
+            if (!response.ok()) {
+                return Optional.of(response.message());
             }
-            VolumeAttachment now = view.attachments.wrote(api.read(answer, VolumeAttachment.class));
+            VolumeAttachment now =
+                    view.attachments.wrote(api.read(response, VolumeAttachment.class));
             if (!isOf(now, vm) && !isSharedWith(now, vm, call.getKey())) {
                 return Optional.of(inUse(call.getKey()));
             }
@@ -285,20 +286,20 @@ final class VolumeAttacher {
         return disks.stream().flatMap(d -> Disk.drbd(d.volume()).stream()).distinct().toList();
     }
 
-    private boolean gone(VolumeAttachment attachment, Response answer) {
+    private boolean gone(VolumeAttachment attachment, Response response) {
         // 409: it is another attachment by now, and none of ours.
-        boolean gone = answer.ok() || answer.missing() || answer.conflict();
+        boolean gone = response.ok() || response.missing() || response.conflict();
         if (gone) {
             view.attachments.deleted(attachment);
         }
         return gone;
     }
 
-    private boolean remembered(Response answer) {
-        if (answer.ok()) {
-            view.attachments.wrote(api.read(answer, VolumeAttachment.class));
+    private boolean remembered(Response response) {
+        if (response.ok()) {
+            view.attachments.wrote(api.read(response, VolumeAttachment.class));
         }
-        return answer.ok();
+        return response.ok();
     }
 
     private void remember(VmKey vm, Opened device) {

@@ -183,11 +183,11 @@ final class VolumeBinder {
                                                         api.read(a, PersistentVolumeClaim.class))));
     }
 
-    private static boolean settled(Response answer, Runnable remember) {
-        if (answer.ok()) {
+    private static boolean settled(Response response, Runnable remember) {
+        if (response.ok()) {
             remember.run();
         }
-        return answer.ok();
+        return response.ok();
     }
 
     private static boolean all(List<CompletableFuture<Boolean>> calls)

@@ -138,9 +138,9 @@ final class WorkQueue implements AutoCloseable {
                 failures.remove(key);
             } else {
                 int count = failures.merge(key, 1, Integer::sum);
-                long most =
+                long max =
                         Math.min(LAST_RETRY_MILLIS, FIRST_RETRY_MILLIS << Math.min(count - 1, 10));
-                retryMillis = most / 2 + ThreadLocalRandom.current().nextLong(most / 2 + 1);
+                retryMillis = max / 2 + ThreadLocalRandom.current().nextLong(max / 2 + 1);
             }
             if (again) {
                 add(key);

@@ -70,7 +70,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("players").factory());
-    private boolean answered = true;
+    private boolean responded = true;
     private volatile long actsFrom = System.nanoTime();
     private volatile long virtApiFrom = System.nanoTime();
 
@@ -95,7 +95,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                         drbd instanceof DrbdWorld model
                                 ? new FillPodPlayer(site, this.machines, api, view, model, binder)
                                 : _ -> true);
-        vms = new WorkQueue("vms", VMS_AT_ONCE, timer, this::lookAtVm);
+        vms = new WorkQueue("vms", VMS_AT_ONCE, timer, this::enqueueVm);
         statuses = new WorkQueue("statuses", 4, timer, new VmStatusPlayer(api, view, problems));
         storage = new WorkQueue("storage", 4, timer, new StorageWork(binder));
         taints = new QuorumTaints(api, view, drbd, this.machines);
@@ -194,15 +194,15 @@ public final class WorkloadPlayers implements AutoCloseable {
         var _ =
                 api.get("/readyz")
                         .handle(
-                                (answer, failure) -> {
-                                    boolean now = failure == null && answer.ok();
-                                    if (now && !answered) {
+                                (response, failure) -> {
+                                    boolean now = failure == null && response.ok();
+                                    if (now && !responded) {
                                         log.atInfo()
                                                 .addKeyValue("site", site)
                                                 .log("the API server is reachable again");
                                         view.restart();
                                     }
-                                    answered = now;
+                                    responded = now;
                                     return now;
                                 });
     }
@@ -232,7 +232,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     }
 
     private void virtualMachine(HasMetadata object) {
-        look(new VmKey(object.getMetadata().getNamespace(), object.getMetadata().getName()));
+        enqueue(new VmKey(object.getMetadata().getNamespace(), object.getMetadata().getName()));
     }
 
     private void launcherPod(Pod pod) {
@@ -246,7 +246,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         VolumeAttacher.vmOf(attachment).ifPresent(vm -> vms.add(vm.toString()));
     }
 
-    private void look(VmKey vm) {
+    private void enqueue(VmKey vm) {
         vms.add(vm.toString());
         status(vm);
     }
@@ -255,7 +255,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         statuses.add(vm.toString());
     }
 
-    private boolean lookAtVm(String vm) throws IOException, InterruptedException {
+    private boolean enqueueVm(String vm) throws IOException, InterruptedException {
         long early = actsFrom - System.nanoTime();
         if (early > 0) {
             vms.addAfter(vm, Duration.ofNanos(early));
@@ -272,7 +272,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
     }
 
-    private void lookAtWaiting() {
+    private void enqueueWaiting() {
         vmPlayer.waiting().forEach(vm -> vms.add(vm.toString()));
     }
 
@@ -309,13 +309,13 @@ public final class WorkloadPlayers implements AutoCloseable {
             if (volume != null) {
                 storage.add("volume " + volume);
             }
-            lookAtWaiting();
+            enqueueWaiting();
         }
 
         @Override
         public void volume(PersistentVolume volume) {
             storage.add("volume " + volume.getMetadata().getName());
-            lookAtWaiting();
+            enqueueWaiting();
         }
 
         @Override
@@ -332,7 +332,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         public void node(Node node) {
             if (machines.contains(node.getMetadata().getName())) {
                 nodes.add(node.getMetadata().getName());
-                lookAtWaiting();
+                enqueueWaiting();
                 if (!drbd.isPowered(node.getMetadata().getName())) {
                     // A player that has been given up releases its VMs.
                     fullPass();
@@ -344,7 +344,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private final class Hardware implements DrbdHosts.Listener {
         @Override
         public void resourceChanged(String resource) {
-            lookAtWaiting();
+            enqueueWaiting();
         }
 
         @Override
@@ -356,7 +356,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                 nodes.add(node);
                 fullPass();
             }
-            lookAtWaiting();
+            enqueueWaiting();
         }
     }
 

@@ -35,18 +35,18 @@ final class ControlChannel implements AutoCloseable {
      */
     private static final int DEADLINE_MILLIS = 60_000;
 
-    private final FaultInjector orders;
+    private final FaultInjector faults;
     private final String secret = UUID.randomUUID().toString();
     private final ServerSocket server;
 
-    private ControlChannel(FaultInjector orders) throws IOException {
-        this.orders = orders;
+    private ControlChannel(FaultInjector faults) throws IOException {
+        this.faults = faults;
         this.server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     }
 
-    static ControlChannel open(StateFolder state, FaultInjector orders) {
+    static ControlChannel open(StateFolder state, FaultInjector faults) {
         try {
-            ControlChannel channel = new ControlChannel(orders);
+            ControlChannel channel = new ControlChannel(faults);
             String access = channel.server.getLocalPort() + "\n" + channel.secret + "\n";
             Files.setPosixFilePermissions(
                     state.write(FILE, access), PosixFilePermissions.fromString("rw-------"));
@@ -80,13 +80,13 @@ final class ControlChannel implements AutoCloseable {
                             InetAddress.getLoopbackAddress(), Integer.parseInt(access.getFirst())),
                     DEADLINE_MILLIS);
             socket.setSoTimeout(DEADLINE_MILLIS);
-            String order = access.getLast() + "\n" + String.join("\n", words);
-            socket.getOutputStream().write(order.getBytes(StandardCharsets.UTF_8));
+            String request = access.getLast() + "\n" + String.join("\n", words);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             socket.shutdownOutput();
-            List<String> answer = read(socket);
+            List<String> response = read(socket);
             return new Response(
-                    answer.getFirst().equals(DONE),
-                    String.join("\n", answer.subList(1, answer.size())));
+                    response.getFirst().equals(DONE),
+                    String.join("\n", response.subList(1, response.size())));
         } catch (IOException e) {
             throw new QuickstartFailure(
                     "the quickstart in %s is not responding: %s".formatted(folder, e.getMessage()),
@@ -115,12 +115,12 @@ final class ControlChannel implements AutoCloseable {
                 return;
             }
             List<String> words = lines.subList(1, lines.size());
-            Response answer = orders.execute(words);
+            Response response = faults.execute(words);
             log.atInfo()
                     .addKeyValue("order", words)
-                    .addKeyValue("answer", answer)
+                    .addKeyValue("answer", response)
                     .log("control command received");
-            String text = (answer.accepted() ? DONE : "refused") + "\n" + answer.text();
+            String text = (response.accepted() ? DONE : "refused") + "\n" + response.text();
             socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException | RuntimeException e) {
             log.atWarn().setCause(e).log("control command failed");

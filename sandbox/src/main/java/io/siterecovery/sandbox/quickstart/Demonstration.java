@@ -67,10 +67,12 @@ record Demonstration(
 
     private void watchGroups(WatchReports sightings, Plan plan) {
         record Place(ResourceKind kind, String namespace) {}
-        Set<Place> places = new LinkedHashSet<>();
-        plan.groups().forEach(group -> places.add(new Place(group.kind(), group.namespace())));
-        for (Place place : places) {
-            cleanup.hold(sightings.watch(world.api(Role.PRIMARY), place.kind(), place.namespace()));
+        Set<Place> locations = new LinkedHashSet<>();
+        plan.groups().forEach(group -> locations.add(new Place(group.kind(), group.namespace())));
+        for (Place location : locations) {
+            cleanup.hold(
+                    sightings.watch(
+                            world.api(Role.PRIMARY), location.kind(), location.namespace()));
         }
     }
 

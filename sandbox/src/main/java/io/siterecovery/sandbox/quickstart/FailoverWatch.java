@@ -51,79 +51,79 @@ final class FailoverWatch {
                                 .formatted(deadline.waited().toSeconds(), lastStatus);
                 return new Outcome(false, message, sinceBegin(System.nanoTime()), steps);
             }
-            Observation seen = next.get();
-            if (seen.kind().equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
-                machine(seen);
-            } else if (isRequest(seen)) {
+            Observation observed = next.get();
+            if (observed.kind().equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
+                machine(observed);
+            } else if (isRequest(observed)) {
                 if (begun == 0) {
-                    begun = seen.nanoTime();
+                    begun = observed.nanoTime();
                 }
-                Optional<Outcome> outcome = request(seen);
+                Optional<Outcome> outcome = request(observed);
                 if (outcome.isPresent()) {
                     return outcome.get();
                 }
-            } else if (isOperation(seen)) {
-                operation(seen);
+            } else if (isOperation(observed)) {
+                operation(observed);
             }
         }
     }
 
     /** Whether this is the applied object, whose status clients wait for. */
-    private boolean isRequest(Observation seen) {
-        return seen.site() == Role.PRIMARY
-                && seen.kind().equals(move.kind())
-                && seen.namespace().equals(move.group().namespace())
-                && seen.name().equals(move.name());
+    private boolean isRequest(Observation observed) {
+        return observed.site() == Role.PRIMARY
+                && observed.kind().equals(move.kind())
+                && observed.namespace().equals(move.group().namespace())
+                && observed.name().equals(move.name());
     }
 
     /** Whether this is the operation on the quorum cluster, which has every step. */
-    private boolean isOperation(Observation seen) {
-        return seen.site() == Role.QUORUM
-                && seen.kind().equals(ResourceKind.FAILOVER)
-                && seen.name().endsWith("." + move.name());
+    private boolean isOperation(Observation observed) {
+        return observed.site() == Role.QUORUM
+                && observed.kind().equals(ResourceKind.FAILOVER)
+                && observed.name().endsWith("." + move.name());
     }
 
-    private Optional<Outcome> request(Observation seen) {
-        String state = seen.text("/status/state");
-        String message = seen.text("/status/message");
+    private Optional<Outcome> request(Observation observed) {
+        String state = observed.text("/status/state");
+        String message = observed.text("/status/message");
         if (!message.isEmpty()) {
             lastStatus = "last status: " + message;
         }
         if (state.isEmpty()) {
             return Optional.empty();
         }
-        enter("", seen.nanoTime());
-        Map<String, Duration> times = stated(seen);
+        enter("", observed.nanoTime());
+        Map<String, Duration> times = stated(observed);
         return Optional.of(
                 new Outcome(
                         state.equals("Completed"),
                         message,
-                        sinceBegin(seen.nanoTime()),
+                        sinceBegin(observed.nanoTime()),
                         times.isEmpty() ? steps : times));
     }
 
-    private void operation(Observation seen) {
-        String now = seen.text("/status/step");
-        String message = seen.text("/status/message");
+    private void operation(Observation observed) {
+        String now = observed.text("/status/step");
+        String message = observed.text("/status/message");
         if (!now.isEmpty() && !now.equals(step)) {
-            enter(now, seen.nanoTime());
-            printLine(seen.nanoTime(), now, message);
+            enter(now, observed.nanoTime());
+            printLine(observed.nanoTime(), now, message);
         }
     }
 
-    private void machine(Observation seen) {
-        if (!seen.namespace().equals(move.group().namespace())
-                || !move.group().machines().contains(seen.name())) {
+    private void machine(Observation observed) {
+        if (!observed.namespace().equals(move.group().namespace())
+                || !move.group().machines().contains(observed.name())) {
             return;
         }
-        String where = seen.name() + " on " + seen.site().cluster();
-        if (seen.object().isEmpty()) {
+        String where = observed.name() + " on " + observed.site().cluster();
+        if (observed.object().isEmpty()) {
             if (running.remove(where) && begun != 0) {
-                printLine(seen.nanoTime(), "", where + " stopped");
+                printLine(observed.nanoTime(), "", where + " stopped");
             }
-        } else if (seen.text("/status/phase").equals("Running") && running.add(where)) {
+        } else if (observed.text("/status/phase").equals("Running") && running.add(where)) {
             if (begun != 0) {
-                printLine(seen.nanoTime(), "", where + " is running");
+                printLine(observed.nanoTime(), "", where + " is running");
             }
         }
     }
@@ -146,10 +146,10 @@ final class FailoverWatch {
         return begun == 0 ? Duration.ZERO : Duration.ofNanos(now - begun);
     }
 
-    private static Map<String, Duration> stated(Observation seen) {
+    private static Map<String, Duration> stated(Observation observed) {
         Map<String, Duration> durations = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> one :
-                seen.object().orElseThrow().at("/status/durations").properties()) {
+                observed.object().orElseThrow().at("/status/durations").properties()) {
             long micros = (long) (one.getValue().asDouble() * TimeUnit.SECONDS.toMicros(1));
             durations.put(one.getKey(), Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(micros)));
         }

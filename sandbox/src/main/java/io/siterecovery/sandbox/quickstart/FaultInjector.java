@@ -46,9 +46,9 @@ final class FaultInjector {
     }
 
     synchronized Response execute(List<String> words) {
-        String order = words.stream().limit(2).collect(Collectors.joining(" "));
+        String request = words.stream().limit(2).collect(Collectors.joining(" "));
         List<String> names = words.stream().skip(2).toList();
-        return switch (order) {
+        return switch (request) {
             case "power off" -> power(names, this::powerOff, this::powerOff);
             case "power on" ->
                     power(
@@ -87,7 +87,7 @@ final class FaultInjector {
             case "operator start" -> operator(names, false);
             case "operator full" -> space(names, true);
             case "operator free" -> space(names, false);
-            default -> Response.refused("unknown command \"%s\"", order);
+            default -> Response.refused("unknown command \"%s\"", request);
         };
     }
 

@@ -38,36 +38,36 @@ final class GroupWait {
         }
     }
 
-    private void observe(Group group, Observation seen) {
-        if (seen.site() != Role.PRIMARY
-                || !seen.kind().equals(group.kind())
-                || !seen.namespace().equals(group.namespace())
-                || !seen.name().equals(group.name())
+    private void observe(Group group, Observation observed) {
+        if (observed.site() != Role.PRIMARY
+                || !observed.kind().equals(group.kind())
+                || !observed.namespace().equals(group.namespace())
+                || !observed.name().equals(group.name())
                 || !missing.containsKey(key(group))
-                || seen.text("/status/state").isEmpty()) {
+                || observed.text("/status/state").isEmpty()) {
             return;
         }
-        String state = seen.text("/status/state");
-        String health = seen.text("/status/replicationHealth");
-        String current = seen.text("/status/currentState");
+        String state = observed.text("/status/state");
+        String health = observed.text("/status/replicationHealth");
+        String current = observed.text("/status/currentState");
         if (state.equals("Failed")) {
             // Not final: it is revalidated when its VMs and disks, which may be new, change.
-            missing.put(key(group), "failed validation: " + refusal(seen));
+            missing.put(key(group), "failed validation: " + refusal(observed));
         } else if (state.equals("Active")
                 && health.equals("Healthy")
                 && current.equals("running")) {
             missing.remove(key(group));
             progress.log(
                     "group %s: %s, %s VMs, %s",
-                    key(group), state, seen.text("/status/vmCount"), health);
+                    key(group), state, observed.text("/status/vmCount"), health);
         } else {
             missing.put(key(group), "is %s, %s, %s".formatted(state, health, current));
         }
     }
 
-    private static String refusal(Observation seen) {
+    private static String refusal(Observation observed) {
         StringBuilder text = new StringBuilder();
-        for (JsonNode condition : seen.object().orElseThrow().at("/status/conditions")) {
+        for (JsonNode condition : observed.object().orElseThrow().at("/status/conditions")) {
             if (condition.path("status").asText().equals("True")) {
                 text.append(condition.path("message").asText()).append(' ');
             }

@@ -251,9 +251,10 @@ public abstract class HardwareCommand implements Callable<Integer> {
     public Integer call() {
         List<String> order = arguments();
         try {
-            Response answer = ControlChannel.send(StateFolder.shown(StateFolder.of(state)), order);
-            (answer.accepted() ? System.out : System.err).println(answer.text());
-            return answer.accepted() ? 0 : 1;
+            Response response =
+                    ControlChannel.send(StateFolder.shown(StateFolder.of(state)), order);
+            (response.accepted() ? System.out : System.err).println(response.text());
+            return response.accepted() ? 0 : 1;
         } catch (QuickstartFailure e) {
             System.err.println(e.getMessage());
             return 1;

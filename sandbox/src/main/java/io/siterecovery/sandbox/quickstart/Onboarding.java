@@ -36,7 +36,7 @@ record Onboarding(Clusters clusters, Map<Role, SiteApi> apis, boolean agentActio
 
     /** The onboarding request for the tenant-manager. */
     ObjectNode requestFor(Deployment deployment) {
-        ObjectNode order =
+        ObjectNode request =
                 PlatformAdmin.requestFor(
                         deployment,
                         zone(deployment),
@@ -46,9 +46,9 @@ record Onboarding(Clusters clusters, Map<Role, SiteApi> apis, boolean agentActio
                                 Role.DR,
                                 clusters.deployment(Role.DR, deployment)));
         if (api(Role.QUORUM).siteId().equals(api(Role.DR).siteId())) {
-            order.put("platformSite", true);
+            request.put("platformSite", true);
         }
-        return order;
+        return request;
     }
 
     private ProtectionZoneSpec zone(Deployment deployment) {

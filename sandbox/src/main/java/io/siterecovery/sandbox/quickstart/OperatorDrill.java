@@ -207,15 +207,15 @@ record OperatorDrill(
                     .atMost(STEP_LIMIT)
                     .until(observe::get, done);
         } catch (ConditionTimeoutException _) {
-            T seen = observe.get();
+            T observed = observe.get();
             throw new QuickstartFailure(
                     "timed out after %d s waiting for %s; last seen: %s"
                             .formatted(
                                     STEP_LIMIT.toSeconds(),
                                     what,
-                                    seen instanceof JsonNode object
+                                    observed instanceof JsonNode object
                                             ? object.path("status")
-                                            : seen));
+                                            : observed));
         }
     }
 

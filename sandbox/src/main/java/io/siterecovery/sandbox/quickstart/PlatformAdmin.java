@@ -84,23 +84,25 @@ record PlatformAdmin(
     }
 
     /** Sends an onboarding request and waits until it is accepted. */
-    void submit(ObjectNode order) {
-        until("the onboarding request for " + order.path("name").asText(), () -> accepted(order));
+    void submit(ObjectNode request) {
+        until(
+                "the onboarding request for " + request.path("name").asText(),
+                () -> accepted(request));
     }
 
     static ObjectNode requestFor(
             Deployment deployment, ProtectionZoneSpec zone, Map<Role, String> kubeconfigs) {
-        ObjectNode order = ResourceJson.write(zone);
-        order.put("name", deployment.name());
-        order.putArray("allowedCidrs").add("127.0.0.0/8");
-        ObjectNode clusters = order.putObject("clusters");
+        ObjectNode request = ResourceJson.write(zone);
+        request.put("name", deployment.name());
+        request.putArray("allowedCidrs").add("127.0.0.0/8");
+        ObjectNode clusters = request.putObject("clusters");
         for (Role role : new Role[] {Role.PRIMARY, Role.DR}) {
-            order.remove(role.word());
+            request.remove(role.word());
             clusters.putObject(role.word())
                     .put("name", role.cluster())
                     .put("kubeconfig", kubeconfigs.get(role));
         }
-        return order;
+        return request;
     }
 
     /** Returns when the deployment's topics, users and ProtectionZone exist. */
@@ -138,24 +140,24 @@ record PlatformAdmin(
         return values;
     }
 
-    private Optional<JsonNode> accepted(ObjectNode order) {
+    private Optional<JsonNode> accepted(ObjectNode requested) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(url + "/api/v1/deployments"))
                         .header("Authorization", "Bearer " + token)
                         .header("Content-Type", "application/json")
                         .timeout(DEADLINE)
-                        .POST(BodyPublishers.ofString(order.toString()))
+                        .POST(BodyPublishers.ofString(requested.toString()))
                         .build();
         try {
-            HttpResponse<String> answer = HTTP.send(request, BodyHandlers.ofString());
-            if (answer.statusCode() == 202) {
-                return Optional.of(ResourceJson.mapper().readTree(answer.body()));
+            HttpResponse<String> response = HTTP.send(request, BodyHandlers.ofString());
+            if (response.statusCode() == 202) {
+                return Optional.of(ResourceJson.mapper().readTree(response.body()));
             }
-            if (answer.statusCode() == 503) {
+            if (response.statusCode() == 503) {
                 return Optional.empty();
             }
             throw new QuickstartFailure(
-                    "the tenant-manager rejected the request: " + answer.body());
+                    "the tenant-manager rejected the request: " + response.body());
         } catch (IOException notYet) {
             return Optional.empty();
         } catch (InterruptedException e) {

@@ -122,7 +122,7 @@ public final class TenantFleet implements AutoCloseable {
                     for (SiteRecord template : original.states(Role.DR)) {
                         SiteRecord word = copy.of(template);
                         String cut = word.value().replace("\"Connected\"", "\"Connecting\"");
-                        say(site, new SiteRecord(word.key(), cut, word.headers()));
+                        emit(site, new SiteRecord(word.key(), cut, word.headers()));
                     }
                 });
     }
@@ -169,7 +169,7 @@ public final class TenantFleet implements AutoCloseable {
         sites.forEach(
                 (role, site) -> {
                     original.own(role).forEach(object -> site.put(copy.of(object)));
-                    original.states(role).forEach(word -> say(site, copy.of(word)));
+                    original.states(role).forEach(word -> emit(site, copy.of(word)));
                 });
         // The label is set last, because it makes the namespace a deployment.
         original.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
@@ -187,7 +187,7 @@ public final class TenantFleet implements AutoCloseable {
         sites.forEach(
                 (role, site) -> {
                     if (role == Role.DR || !primariesLost) {
-                        original.heartbeats(role).forEach(heartbeat -> say(site, now(heartbeat)));
+                        original.heartbeats(role).forEach(heartbeat -> emit(site, now(heartbeat)));
                     }
                 });
     }
@@ -198,7 +198,7 @@ public final class TenantFleet implements AutoCloseable {
         return new SiteRecord(heartbeat.key(), value.toString(), heartbeat.headers());
     }
 
-    private void say(KubernetesApiServer site, SiteRecord word) {
+    private void emit(KubernetesApiServer site, SiteRecord word) {
         var _ =
                 agents.send(
                         new ProducerRecord<>(

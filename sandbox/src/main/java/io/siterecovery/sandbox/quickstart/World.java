@@ -154,7 +154,7 @@ final class World {
                 PlatformAdmin administrator = processes.startTenantManager();
                 admin = administrator;
                 processes.startControlPlane();
-                order(onboarding, administrator);
+                request(onboarding, administrator);
             } else {
                 messaging.prepare(tenants.deployments());
                 tenants.deployments().forEach(onboarding::onboard);
@@ -360,7 +360,7 @@ final class World {
         players.values().forEach(site -> site.pace(callsPerSecond, burst));
     }
 
-    private void order(Onboarding onboarding, PlatformAdmin ordering) {
+    private void request(Onboarding onboarding, PlatformAdmin ordering) {
         tenants.deployments().forEach(one -> ordering.submit(onboarding.requestFor(one)));
         Deployment another = new Deployment("demo", List.of("demo"));
         state.write("manifests/demo.json", onboarding.requestFor(another).toPrettyString() + "\n");

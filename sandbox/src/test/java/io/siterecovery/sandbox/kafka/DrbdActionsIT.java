@@ -306,7 +306,7 @@ class DrbdActionsIT {
         for (String node : List.of(HOME, DR)) {
             await().atMost(TIMEOUT)
                     .until(
-                            () -> topic.last(node).flatMap(Seen::beat).map(AgentBeat::actions),
+                            () -> topic.last(node).flatMap(Seen::heartbeat).map(AgentBeat::actions),
                             Optional.of(Word.of(support))::equals);
         }
     }

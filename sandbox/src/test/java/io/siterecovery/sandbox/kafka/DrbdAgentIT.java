@@ -49,7 +49,7 @@ class DrbdAgentIT {
     private static final String SITE = "0123456789ab";
     private static final String TOPIC = Topics.siteDrbd(SITE);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration BEATS = Duration.ofMillis(200);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
 
     /** Longer than a test, so that records can only be sent for another reason. */
     private static final Duration RARELY = Duration.ofHours(1);
@@ -99,7 +99,7 @@ class DrbdAgentIT {
     }
 
     @Test
-    void tells_what_drbd_says_and_that_it_has_told_all() throws IOException {
+    void publishes_the_drbd_state_and_marks_it_complete() throws IOException {
         dump(DUMP.subList(0, 4));
         agent.start();
 
@@ -107,15 +107,18 @@ class DrbdAgentIT {
         assertThat(first.role().is(Role.PRIMARY)).isTrue();
         assertThat(first.volumes().getFirst().sizeBytes()).isEqualTo(65496L * 1024);
         assertThat(first.peers().getFirst().apInFlightBytes()).isEqualTo(16L * 512);
-        SiteTopicReader.Seen seen = topic.last("n1/r0").orElseThrow();
-        assertThat(seen.headers())
+        SiteTopicReader.Seen observed = topic.last("n1/r0").orElseThrow();
+        assertThat(observed.headers())
                 .containsEntry("ce_type", "io.siterecovery.drbd-resource.observed.v1")
                 .containsEntry("ce_source", "/clusters/" + SITE + "/nodes/n1")
                 .containsEntry("ce_subject", "n1/r0")
                 .containsEntry("ce_sequence", String.valueOf(first.sequence()));
 
         // The agent must not report the resource as complete before DRBD does.
-        assertThat(topic.all().stream().map(SiteTopicReader.Seen::beat).flatMap(Optional::stream))
+        assertThat(
+                        topic.all().stream()
+                                .map(SiteTopicReader.Seen::heartbeat)
+                                .flatMap(Optional::stream))
                 .filteredOn(AgentBeat::streamComplete)
                 .allMatch(heartbeat -> heartbeat.sequence() >= 1);
     }
@@ -125,7 +128,7 @@ class DrbdAgentIT {
      * brokers know it.
      */
     @Test
-    void an_agent_that_was_not_let_in_at_first_is_heard_later() throws Exception {
+    void an_agent_that_was_refused_at_first_reports_later() throws Exception {
         kafka.createUser("agent", "another");
         dump(DUMP.subList(0, 4));
         double before = failedLogins();
@@ -137,32 +140,39 @@ class DrbdAgentIT {
     }
 
     @Test
-    void tells_nothing_before_the_dump_is_complete() throws IOException {
+    void reports_nothing_before_the_dump_is_complete() throws IOException {
         Files.write(child.resolve("dump"), DUMP.subList(0, 2));
         agent.start();
         await().atMost(TIMEOUT)
-                .until(() -> topic.last("n1").flatMap(seen -> seen.beat()), b -> b.isPresent());
-        say(DUMP.get(2), DUMP.get(3));
+                .until(
+                        () -> topic.last("n1").flatMap(observed -> observed.heartbeat()),
+                        b -> b.isPresent());
+        emit(DUMP.get(2), DUMP.get(3));
         await().atMost(TIMEOUT)
                 .until(
                         () ->
-                                topic.all().stream().filter(seen -> seen.beat().isPresent()).count()
+                                topic.all().stream()
+                                                .filter(
+                                                        observed ->
+                                                                observed.heartbeat().isPresent())
+                                                .count()
                                         >= 3);
         assertThat(topic.last("n1/r0")).isEmpty();
-        assertThat(topic.last("n1").orElseThrow().beat().orElseThrow().streamComplete()).isFalse();
+        assertThat(topic.last("n1").orElseThrow().heartbeat().orElseThrow().streamComplete())
+                .isFalse();
 
-        say("exists -");
+        emit("exists -");
         assertThat(awaitState("r0").volumes()).hasSize(1);
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
     }
 
     @Test
-    void a_change_is_told_and_a_destroyed_resource_is_deleted() throws IOException {
+    void a_change_is_reported_and_a_destroyed_resource_is_deleted() throws IOException {
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
 
-        say(
+        emit(
                 "change resource name:r0 role:Primary may_promote:no promotion_score:10101",
                 "change connection name:r0 peer-node-id:1 conn-name:n2 connection:NetworkFailure"
                         + " role:Unknown",
@@ -184,7 +194,7 @@ class DrbdAgentIT {
                 .atMost(TIMEOUT)
                 .until(() -> beatsInHaste() > 5);
 
-        say("destroy resource name:r1");
+        emit("destroy resource name:r1");
         await().atMost(TIMEOUT)
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
     }
@@ -192,10 +202,10 @@ class DrbdAgentIT {
     @Test
     void asks_for_the_figures_at_once_when_a_resource_is_demoted() throws IOException {
         agent.close();
-        agent = new DrbdAgent(config("n1", child, RARELY, BEATS));
+        agent = new DrbdAgent(config("n1", child, RARELY, HEARTBEAT_INTERVAL));
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
         long before = questions();
         Files.write(
                 child.resolve("statistics"),
@@ -204,7 +214,7 @@ class DrbdAgentIT {
                                 + " quorum:yes upper-pending:0",
                         "change connection name:r0 peer-node-id:1 conn-name:n2 ap-in-flight:0"));
 
-        say("change resource name:r0 role:Secondary may_promote:yes promotion_score:10102");
+        emit("change resource name:r0 role:Secondary may_promote:yes promotion_score:10102");
         await().atMost(TIMEOUT)
                 .until(() -> state("r0"), state -> DemotionWatch.isQuiet(state.orElseThrow()));
 
@@ -212,11 +222,11 @@ class DrbdAgentIT {
     }
 
     @Test
-    void when_the_child_dies_everything_is_told_anew_and_what_is_gone_is_deleted()
+    void when_the_child_dies_everything_is_republished_and_stale_records_are_deleted()
             throws IOException {
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
         String incarnation = awaitState("r0").incarnation();
         awaitState("r1");
 
@@ -231,7 +241,7 @@ class DrbdAgentIT {
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
         await().atMost(TIMEOUT)
                 .until(
-                        () -> topic.last("n1").orElseThrow().beat().orElseThrow(),
+                        () -> topic.last("n1").orElseThrow().heartbeat().orElseThrow(),
                         heartbeat ->
                                 heartbeat.streamComplete()
                                         && !heartbeat.incarnation().equals(incarnation));
@@ -242,10 +252,10 @@ class DrbdAgentIT {
             throws IOException {
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
         String link =
                 "change peer-device name:r0 peer-node-id:1 conn-name:n2 volume:0 replication:";
-        say(link + "Off out-of-sync:56");
+        emit(link + "Off out-of-sync:56");
         await().atMost(TIMEOUT)
                 .until(
                         () ->
@@ -257,7 +267,7 @@ class DrbdAgentIT {
                                         .replication()
                                         .raw()
                                         .equals("Off"));
-        say(link + "Established out-of-sync:56");
+        emit(link + "Established out-of-sync:56");
         await().atMost(TIMEOUT).until(() -> needsVerify(awaitState("r0")));
         String before = awaitState("r0").incarnation();
         agent.close();
@@ -266,7 +276,7 @@ class DrbdAgentIT {
         agent = new DrbdAgent(config("n1", child));
         agent.start();
         await().atMost(TIMEOUT).until(() -> !awaitState("r0").incarnation().equals(before));
-        assertThat(topic.all().stream().flatMap(seen -> seen.state().stream()))
+        assertThat(topic.all().stream().flatMap(observed -> observed.state().stream()))
                 .filteredOn(
                         state ->
                                 state.resource().equals("r0")
@@ -284,7 +294,7 @@ class DrbdAgentIT {
             throws IOException {
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
         awaitState("r1");
         agent.close();
 
@@ -297,34 +307,38 @@ class DrbdAgentIT {
     }
 
     @Test
-    void each_beat_names_what_was_acknowledged_before_it_and_one_follows_every_change()
+    void each_heartbeat_names_what_was_acknowledged_before_it_and_one_follows_every_change()
             throws IOException {
         agent.close();
         agent = new DrbdAgent(config("n1", child, RARELY, RARELY));
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
-        say("change resource name:r0 role:Secondary may_promote:yes promotion_score:10102");
+        awaitCompleteHeartbeat();
+        emit("change resource name:r0 role:Secondary may_promote:yes promotion_score:10102");
         SiteTopicReader.Seen change =
                 await().atMost(TIMEOUT)
                         .until(
                                 () -> topic.last("n1/r0").orElseThrow(),
-                                seen -> seen.state().orElseThrow().role().is(Role.SECONDARY));
+                                observed ->
+                                        observed.state().orElseThrow().role().is(Role.SECONDARY));
         await("not only with the next regular beat")
                 .atMost(TIMEOUT)
-                .until(() -> topic.all().stream().anyMatch(seen -> names(seen, change.offset())));
+                .until(
+                        () ->
+                                topic.all().stream()
+                                        .anyMatch(observed -> names(observed, change.offset())));
 
         topic.all().stream()
-                .filter(seen -> seen.beat().isPresent())
+                .filter(observed -> observed.heartbeat().isPresent())
                 .forEach(
-                        seen ->
+                        observed ->
                                 assertThat(
                                                 Optional.ofNullable(
-                                                                seen.beat()
+                                                                observed.heartbeat()
                                                                         .orElseThrow()
                                                                         .acknowledgedOffset())
                                                         .orElse(-1L))
-                                        .isLessThan(seen.offset()));
+                                        .isLessThan(observed.offset()));
     }
 
     @Test
@@ -332,15 +346,15 @@ class DrbdAgentIT {
             throws IOException {
         dump(DUMP);
         agent.start();
-        awaitCompleteBeat();
+        awaitCompleteHeartbeat();
         int port = kafka.port();
         topic.close();
         kafka.close();
 
         for (int score = 1; score <= 500; score++) {
-            say("change resource name:r0 role:Primary may_promote:no promotion_score:" + score);
+            emit("change resource name:r0 role:Primary may_promote:no promotion_score:" + score);
         }
-        say("destroy resource name:r1");
+        emit("destroy resource name:r1");
         // Longer than the client keeps unsent records.
         Instant back = Instant.now().plusSeconds(4);
         await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(back));
@@ -358,19 +372,22 @@ class DrbdAgentIT {
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
         List<Integer> scores =
                 topic.all().stream()
-                        .filter(seen -> seen.key().equals("n1/r0"))
-                        .flatMap(seen -> seen.state().stream())
+                        .filter(observed -> observed.key().equals("n1/r0"))
+                        .flatMap(observed -> observed.state().stream())
                         .map(state -> Optional.ofNullable(state.promotionScore()).orElse(0))
                         .toList();
         assertThat(scores.subList(1, scores.size())).isSorted();
         assertThat(scores.size()).isLessThan(100);
         String incarnation = state("r0").orElseThrow().incarnation();
         await().atMost(TIMEOUT)
-                .until(() -> awaitCompleteBeat().sequence() == topic.highestSequence(incarnation));
+                .until(
+                        () ->
+                                awaitCompleteHeartbeat().sequence()
+                                        == topic.highestSequence(incarnation));
     }
 
     @Test
-    void of_a_recording_of_real_drbd_nothing_is_told_that_drbd_did_not_say() throws IOException {
+    void a_recording_of_real_drbd_yields_only_states_that_drbd_printed() throws IOException {
         List<String> recording =
                 Files.readAllLines(
                                 Path.of(
@@ -384,25 +401,25 @@ class DrbdAgentIT {
         for (String line : recording) {
             expected.read(line, null);
             for (String name : expected.names()) {
-                expected.state(name).ifPresent(state -> all.add(said(state)));
+                expected.state(name).ifPresent(state -> all.add(reported(state)));
             }
         }
         expected.settle();
-        Optional<JsonNode> end = expected.state("a0").map(DrbdAgentIT::said);
+        Optional<JsonNode> end = expected.state("a0").map(DrbdAgentIT::reported);
         all.add(end.orElseThrow());
 
         Files.write(child.resolve("recording"), recording);
         Files.writeString(child.resolve("speed"), "100");
         agent.start();
-        await().atMost(TIMEOUT).until(() -> state("a0").map(DrbdAgentIT::said).equals(end));
-        List<JsonNode> told =
+        await().atMost(TIMEOUT).until(() -> state("a0").map(DrbdAgentIT::reported).equals(end));
+        List<JsonNode> reported =
                 topic.all().stream()
-                        .flatMap(seen -> seen.state().stream())
-                        .map(DrbdAgentIT::said)
+                        .flatMap(observed -> observed.state().stream())
+                        .map(DrbdAgentIT::reported)
                         .toList();
-        assertThat(all).containsAll(told);
+        assertThat(all).containsAll(reported);
         // The number of states depends on the machine, because the agent merges quick changes.
-        assertThat(told).map(state -> state.path("resource").asText()).contains("r0", "a0");
+        assertThat(reported).map(state -> state.path("resource").asText()).contains("r0", "a0");
         assertThat(topic.last("n1/r0").orElseThrow().deleted()).isTrue();
     }
 
@@ -433,7 +450,7 @@ class DrbdAgentIT {
     }
 
     private AgentConfig config(String node, Path folder) {
-        return config(node, folder, Duration.ofSeconds(5), BEATS);
+        return config(node, folder, Duration.ofSeconds(5), HEARTBEAT_INTERVAL);
     }
 
     private AgentConfig config(String node, Path folder, Duration statistics, Duration heartbeats) {
@@ -453,14 +470,14 @@ class DrbdAgentIT {
     private long beatsInHaste() {
         List<Instant> heartbeats =
                 topic.all().stream()
-                        .filter(seen -> seen.beat().isPresent())
+                        .filter(observed -> observed.heartbeat().isPresent())
                         .map(SiteTopicReader.Seen::appendedAt)
                         .toList();
         return IntStream.range(1, heartbeats.size())
                 .filter(
                         i ->
                                 Duration.between(heartbeats.get(i - 1), heartbeats.get(i))
-                                                .compareTo(BEATS.dividedBy(2))
+                                                .compareTo(HEARTBEAT_INTERVAL.dividedBy(2))
                                         < 0)
                 .count();
     }
@@ -471,7 +488,7 @@ class DrbdAgentIT {
                 Stream.concat(lines.stream(), Stream.of("exists -")).toList());
     }
 
-    private void say(String... lines) throws IOException {
+    private void emit(String... lines) throws IOException {
         Files.write(child.resolve("live"), List.of(lines), StandardOpenOption.APPEND);
     }
 
@@ -494,23 +511,23 @@ class DrbdAgentIT {
                 .orElseThrow();
     }
 
-    private static boolean names(SiteTopicReader.Seen seen, long offset) {
-        return seen.beat()
+    private static boolean names(SiteTopicReader.Seen observed, long offset) {
+        return observed.heartbeat()
                 .map(AgentBeat::acknowledgedOffset)
                 .filter(acknowledged -> acknowledged >= offset)
                 .isPresent();
     }
 
-    private AgentBeat awaitCompleteBeat() {
+    private AgentBeat awaitCompleteHeartbeat() {
         return await().atMost(TIMEOUT)
                 .until(
-                        () -> topic.last("n1").flatMap(SiteTopicReader.Seen::beat),
+                        () -> topic.last("n1").flatMap(SiteTopicReader.Seen::heartbeat),
                         heartbeat -> heartbeat.isPresent() && heartbeat.get().streamComplete())
                 .orElseThrow();
     }
 
     /** The state without times, and without values that depend on the agent's clock. */
-    private static JsonNode said(DrbdResourceState state) {
+    private static JsonNode reported(DrbdResourceState state) {
         ObjectNode tree = (ObjectNode) EventCodec.tree(state);
         tree.remove(List.of("node", "incarnation", "sequence", "observedAt"));
         tree.path("peers").forEach(peer -> ((ObjectNode) peer).remove("lastInSync"));

@@ -24,7 +24,8 @@ class GoneNodesIT {
     @TempDir private Path dir;
 
     @Test
-    void records_of_a_node_disappear_when_it_is_silent_and_no_longer_exists() throws IOException {
+    void records_of_a_node_disappear_when_it_is_unreachable_and_no_longer_exists()
+            throws IOException {
         try (AgentCluster cluster = new AgentCluster(dir);
                 SiteTopicReader topic =
                         new SiteTopicReader(
@@ -55,7 +56,7 @@ class GoneNodesIT {
     }
 
     private static Optional<SiteTopicReader.Seen> last(SiteTopicReader topic, String key) {
-        return topic.last(key).filter(seen -> !seen.deleted());
+        return topic.last(key).filter(observed -> !observed.deleted());
     }
 
     private DrbdAgent agent(AgentCluster cluster, String node) throws IOException {

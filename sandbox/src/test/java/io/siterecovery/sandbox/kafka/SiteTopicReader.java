@@ -41,13 +41,13 @@ final class SiteTopicReader implements AutoCloseable {
             return value instanceof DrbdResourceState state ? Optional.of(state) : Optional.empty();
         }
 
-        Optional<AgentBeat> beat() {
+        Optional<AgentBeat> heartbeat() {
             return value instanceof AgentBeat heartbeat ? Optional.of(heartbeat) : Optional.empty();
         }
     }
 
     private final KafkaConsumer<String, byte[]> consumer;
-    private final List<Seen> seen = new ArrayList<>();
+    private final List<Seen> observed = new ArrayList<>();
 
     SiteTopicReader(Map<String, String> client, String topic) {
         consumer =
@@ -65,9 +65,9 @@ final class SiteTopicReader implements AutoCloseable {
 
     synchronized List<Seen> all() {
         for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofMillis(50))) {
-            seen.add(read(record));
+            observed.add(read(record));
         }
-        return List.copyOf(seen);
+        return List.copyOf(observed);
     }
 
     Optional<Seen> last(String key) {

@@ -98,7 +98,7 @@ class StartupTaintIT {
         start(LONG);
         await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
         assertThat(taints()).contains(NOT_READY);
-        say("change connection" + CONNECTED);
+        emit("change connection" + CONNECTED);
         awaitTainted(false);
         assertThat(events()).isEmpty();
     }
@@ -129,7 +129,7 @@ class StartupTaintIT {
     }
 
     @Test
-    void a_former_primary_that_meets_no_peer_keeps_the_node_closed_until_a_human_speaks()
+    void a_former_primary_that_meets_no_peer_keeps_the_node_tainted_until_a_user_releases_it()
             throws IOException {
         dump("Primary", CONNECTED);
         start(LONG);
@@ -193,7 +193,7 @@ class StartupTaintIT {
         }
         await().atMost(TIMEOUT).until(() -> !events().isEmpty());
         assertThat(taints()).containsOnlyOnce(NOT_READY);
-        say("change connection" + CONNECTED);
+        emit("change connection" + CONNECTED);
         for (int i = 0; i < 30; i++) {
             annotate("others", String.valueOf(i));
         }
@@ -213,7 +213,7 @@ class StartupTaintIT {
     }
 
     @Test
-    void after_a_reboot_it_stands_in_for_a_start_guard_that_is_not_enforced() throws IOException {
+    void after_a_reboot_it_replaces_a_start_guard_that_is_not_enforced() throws IOException {
         Files.writeString(child.resolve("dump"), "exists -\n");
         start(Duration.ofSeconds(1));
         await().atMost(TIMEOUT).until(() -> "first".equals(annotation(OPENED_BOOT)));
@@ -286,7 +286,7 @@ class StartupTaintIT {
                         "exists -"));
     }
 
-    private void say(String line) throws IOException {
+    private void emit(String line) throws IOException {
         Files.writeString(child.resolve("live"), line + "\n", StandardOpenOption.APPEND);
     }
 

@@ -102,7 +102,7 @@ class DrbdOperatorIT {
     }
 
     @Test
-    void a_disk_is_replicated_and_given_back_with_every_write() {
+    void a_disk_is_replicated_and_unprotected_without_losing_a_write() {
         apply(east, DISK);
         run(east, "db");
         operator.noSpace("west", true);

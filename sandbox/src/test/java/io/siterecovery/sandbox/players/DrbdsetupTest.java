@@ -238,7 +238,7 @@ class DrbdsetupTest {
     }
 
     @Test
-    void called_as_drbdadm_it_tells_versions() throws Exception {
+    void called_as_drbdadm_it_reports_versions() throws Exception {
         pair();
         Path drbdadm = Path.of(world.drbdsetupCommand("alpha", dir).getFirst());
         Process process = start(List.of(drbdadm.resolveSibling("drbdadm").toString(), "--version"));

@@ -61,7 +61,7 @@ class LinstorRestTest {
     }
 
     private ProxiedService.Response call(String method, String path) {
-        return linstor.answer(
+        return linstor.respond(
                 new ProxiedService.Request(
                         method,
                         List.of(("v1/" + path).split("/", -1)),

@@ -62,13 +62,13 @@ class RecordedKubeVirtIT {
     void start_restart_and_stop_pass_through_the_recorded_states(String vm, String strategy) {
         create(vm, "runStrategy: " + strategy);
         if (strategy.equals("Manual")) {
-            assertThat(order(vm, "start").code()).isEqualTo(202);
+            assertThat(request(vm, "start").code()).isEqualTo(202);
         }
         until(() -> site.runs(vm) && site.shown(vm).equals("Running") && requests(vm).isEmpty());
-        if (order(vm, "restart").code() == 202) {
+        if (request(vm, "restart").code() == 202) {
             until(() -> requests(vm).isEmpty() && site.runs(vm));
         }
-        assertThat(order(vm, "stop").code()).isEqualTo(202);
+        assertThat(request(vm, "stop").code()).isEqualTo(202);
         until(() -> site.isStopped(vm) && requests(vm).isEmpty());
 
         assertThat(strategiesAndRequests(vm)).isEqualTo(recordedStrategiesAndRequests(vm));
@@ -87,8 +87,8 @@ class RecordedKubeVirtIT {
     void a_pending_request_refuses_a_second_one_and_turns_halted_into_always() throws IOException {
         site.fence("stale");
         create("stale", "runStrategy: Manual");
-        assertThat(order("stale", "start").code()).isEqualTo(202);
-        HttpResponse<String> second = order("stale", "start");
+        assertThat(request("stale", "start").code()).isEqualTo(202);
+        HttpResponse<String> second = request("stale", "start");
         assertThat(Files.readString(RECORDINGS.resolve("subresources.txt")))
                 .contains("pending: %d \"%s\"".formatted(second.code(), message(second)));
 
@@ -125,14 +125,14 @@ class RecordedKubeVirtIT {
     }
 
     @Test
-    void subresources_answer_each_accept_header_as_recorded() throws IOException {
+    void subresources_respond_to_each_accept_header_as_recorded() throws IOException {
         create("accept", "runStrategy: Manual");
         List<String> table = Files.readAllLines(RECORDINGS.resolve("subresources.txt"));
         for (String row : table.subList(2, 6)) {
             List<String> words = List.of(row.split(" +"));
             String path = SUBRESOURCES + words.get(1).replace("VM", "accept");
             String body = row.contains("dryRun") ? "{\"dryRun\": [\"All\"]}" : "{}";
-            List<HttpResponse<String>> answers =
+            List<HttpResponse<String>> responses =
                     Stream.of("application/json", "application/json, */*", "*/*", "")
                             .map(
                                     accept ->
@@ -143,14 +143,14 @@ class RecordedKubeVirtIT {
                                                     "application/json",
                                                     body))
                             .toList();
-            assertThat(answers)
-                    .extracting(answer -> String.valueOf(answer.code()))
+            assertThat(responses)
+                    .extracting(response -> String.valueOf(response.code()))
                     .as(row)
                     .isEqualTo(words.subList(words.size() - 4, words.size()));
             if (words.getFirst().equals("PUT")) {
                 assertThat(table.get(6))
-                        .contains('"' + answers.getFirst().body().replace("\n", "\\n") + '"');
-                assertThat(answers.get(1).body()).isNullOrEmpty();
+                        .contains('"' + responses.getFirst().body().replace("\n", "\\n") + '"');
+                assertThat(responses.get(1).body()).isNullOrEmpty();
             }
         }
         assertThat(requests("accept").entries()).as("after a dry run").isEmpty();
@@ -175,7 +175,7 @@ class RecordedKubeVirtIT {
         site.interruptVirtApi(Duration.ofHours(1));
         try {
             assertThat(merge(path, start).code()).isEqualTo(500);
-            assertThat(order("cut", "start").code()).isEqualTo(503);
+            assertThat(request("cut", "start").code()).isEqualTo(503);
             assertThat(site.get("cut")).as("reads work").isNotNull();
         } finally {
             site.interruptVirtApi(Duration.ZERO);
@@ -290,7 +290,7 @@ class RecordedKubeVirtIT {
         site.human.load(new ByteArrayInputStream(manifest.getBytes(UTF_8))).create();
     }
 
-    private static HttpResponse<String> order(String vm, String verb) {
+    private static HttpResponse<String> request(String vm, String verb) {
         return send(
                 "PUT",
                 SUBRESOURCES + "virtualmachines/" + vm + "/" + verb,
@@ -319,9 +319,9 @@ class RecordedKubeVirtIT {
         return site.human.getHttpClient().sendAsync(request.build(), String.class).join();
     }
 
-    private static String message(HttpResponse<String> answer) {
+    private static String message(HttpResponse<String> response) {
         try {
-            return JSON.readTree(answer.body()).path("message").asText();
+            return JSON.readTree(response.body()).path("message").asText();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

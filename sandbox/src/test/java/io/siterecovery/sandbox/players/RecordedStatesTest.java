@@ -90,7 +90,7 @@ class RecordedStatesTest {
             assertThat(real).isNotEmpty();
             await(node + " after step " + step)
                     .atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(fold(said(node))).isEqualTo(real));
+                    .untilAsserted(() -> assertThat(fold(reported(node))).isEqualTo(real));
         }
     }
 
@@ -105,7 +105,7 @@ class RecordedStatesTest {
                 .toList();
     }
 
-    private List<String> said(String node) throws InterruptedException {
+    private List<String> reported(String node) throws InterruptedException {
         var options = new Events2Options(false, false, true, false, false, Optional.empty());
         return world.admin().stream(node, options).orElseThrow().nextLines();
     }

@@ -195,7 +195,7 @@ class WorkloadPlayersIT {
     }
 
     @Test
-    void a_claim_without_volume_stays_pending_and_the_vm_waits() {
+    void a_pvc_without_volume_stays_pending_and_the_vm_waits() {
         one.claim("disk-4", "linstor-local");
         one.vm("vm-4", true, "disk-4");
         soon().until(() -> one.shown("vm-4").equals("WaitingForVolumeBinding"));
@@ -205,7 +205,7 @@ class WorkloadPlayersIT {
     }
 
     @Test
-    void a_volume_that_is_reserved_for_a_claim_is_bound_at_once() {
+    void a_volume_that_is_reserved_for_a_pvc_is_bound_at_once() {
         one.claim("disk-r", "linstor-r2");
         one.volume("disk-r", "not-in-this-world", "linstor.csi.linbit.com", "linstor-r2");
         soon().until(() -> one.phase("disk-r").equals("Bound"));
@@ -313,7 +313,7 @@ class WorkloadPlayersIT {
     }
 
     @Test
-    void a_dead_host_keeps_what_it_ran_until_somebody_gives_it_up() {
+    void a_dead_host_keeps_its_vms_until_it_is_declared_lost() {
         replicated("disk-9", "alpha", "alpha-2");
         one.disk("disk-9");
         one.vm("vm-9", true, "disk-9");
@@ -346,7 +346,7 @@ class WorkloadPlayersIT {
     }
 
     @Test
-    void a_deleted_volume_of_the_provisioner_stays_until_its_claim_is_gone() {
+    void a_deleted_volume_of_the_provisioner_stays_until_its_pvc_is_gone() {
         one.provisionedDisk("disk-p");
         var volume = one.human.persistentVolumes().withName("pv-disk-p");
         soon().untilAsserted(

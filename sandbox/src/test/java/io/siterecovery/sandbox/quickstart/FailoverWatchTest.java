@@ -62,7 +62,7 @@ class FailoverWatchTest {
     }
 
     @Test
-    void each_machine_of_the_group_gets_a_line_when_it_stops_and_when_it_runs() {
+    void each_vm_of_the_group_gets_a_line_when_it_stops_and_when_it_runs() {
         machine(9_000, Role.PRIMARY, "app-server-1", "{phase: Running}");
         machine(9_000, Role.PRIMARY, "web-vm-1", "{phase: Running}");
         request(10_000, "{}");
@@ -80,7 +80,7 @@ class FailoverWatchTest {
     }
 
     @Test
-    void failure_is_told_with_what_the_status_says() {
+    void a_failure_is_reported_with_the_status_message() {
         request(10_000, "{}");
         request(10_200, "{state: Failed, message: 'cluster9 is no cluster of prod'}");
         Outcome outcome = follow();
@@ -89,7 +89,7 @@ class FailoverWatchTest {
     }
 
     @Test
-    void deadline_tells_what_was_seen_last() {
+    void a_timeout_reports_the_last_observed_state() {
         request(10_000, "{message: waiting for app-server-1}");
         Outcome outcome = follow();
         assertThat(outcome.completed()).isFalse();

@@ -33,13 +33,13 @@ class FaultInjectorTest {
     private final DrbdWorld drbd = DrbdWorld.start();
     private final CleanupStack cleanup = new CleanupStack();
 
-    private FaultInjector orders;
+    private FaultInjector faults;
 
     @BeforeEach
-    void there_are_machines() {
+    void there_are_vms() {
         // A world on given API servers, which these tests never call.
         Clusters clusters = new GivenClusters(folder, new ProgressPrinter(System.out), false);
-        orders = new FaultInjector(new Hardware(clusters, drbd, cleanup, _ -> Optional.empty()));
+        faults = new FaultInjector(new Hardware(clusters, drbd, cleanup, _ -> Optional.empty()));
         for (Role site : List.of(Role.PRIMARY, Role.DR)) {
             site.nodes().forEach(node -> drbd.addNode(site.cluster(), node));
         }
@@ -123,7 +123,7 @@ class FaultInjectorTest {
     }
 
     @Test
-    void the_drbd_operator_is_ordered_only_where_there_is_one() {
+    void commands_for_the_drbd_operator_need_a_world_that_has_one() {
         assertThat(refused("operator stop")).contains("--storage drbd-operator");
         assertThat(refused("operator full cluster9"))
                 .contains("unknown workload cluster \"cluster9\"");
@@ -131,7 +131,7 @@ class FaultInjectorTest {
     }
 
     @Test
-    void unknown_names_are_answered_with_the_known_ones() {
+    void an_unknown_name_is_refused_with_the_known_ones() {
         assertThat(refused("power off mars"))
                 .isEqualTo(
                         "unknown site or node \"mars\". Valid names: cluster1 (primary), cluster2 (dr),"
@@ -144,16 +144,16 @@ class FaultInjectorTest {
     }
 
     @Test
-    void an_order_reaches_the_quickstart_that_runs_in_its_folder() throws IOException {
+    void a_command_reaches_the_quickstart_that_runs_in_its_folder() throws IOException {
         assertThatThrownBy(() -> ControlChannel.send(folder, List.of("power", "off", HERE)))
                 .hasMessageContaining("no quickstart is running in " + folder)
                 .hasMessageContaining("./quickstart");
         try (StateFolder state = StateFolder.take(folder)) {
             assertThatThrownBy(() -> ControlChannel.send(folder, List.of("power", "off", HERE)))
                     .hasMessageContaining("still starting");
-            try (ControlChannel _ = ControlChannel.open(state, orders)) {
-                Response answer = ControlChannel.send(folder, List.of("power", "off", HERE));
-                assertThat(answer.accepted()).isTrue();
+            try (ControlChannel _ = ControlChannel.open(state, faults)) {
+                Response response = ControlChannel.send(folder, List.of("power", "off", HERE));
+                assertThat(response.accepted()).isTrue();
                 assertThat(drbd.isPowered(HERE)).isFalse();
                 Path access = state.resolve("control");
                 assertThat(Files.getPosixFilePermissions(access))
@@ -166,15 +166,15 @@ class FaultInjectorTest {
         }
     }
 
-    private String done(String order) {
-        Response answer = orders.execute(List.of(order.split(" ")));
-        assertThat(answer.accepted()).as(answer.text()).isTrue();
-        return answer.text();
+    private String done(String request) {
+        Response response = faults.execute(List.of(request.split(" ")));
+        assertThat(response.accepted()).as(response.text()).isTrue();
+        return response.text();
     }
 
-    private String refused(String order) {
-        Response answer = orders.execute(List.of(order.split(" ")));
-        assertThat(answer.accepted()).as(answer.text()).isFalse();
-        return answer.text();
+    private String refused(String request) {
+        Response response = faults.execute(List.of(request.split(" ")));
+        assertThat(response.accepted()).as(response.text()).isFalse();
+        return response.text();
     }
 }

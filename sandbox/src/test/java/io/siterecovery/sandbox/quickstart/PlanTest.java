@@ -26,7 +26,7 @@ class PlanTest {
     }
 
     @Test
-    void every_group_has_its_machines_and_the_first_of_the_wanted_is_moved() {
+    void every_group_has_its_vms_and_the_first_of_the_wanted_is_moved() {
         QuickstartOptions options = options(2, 4);
         Plan plan = Plan.of(options);
         List<Machine> machines = Plan.machines(options);
@@ -46,7 +46,7 @@ class PlanTest {
     }
 
     @Test
-    void half_of_the_machines_are_powered_by_run_strategy() {
+    void half_of_the_vms_are_powered_by_run_strategy() {
         assertThat(Machine.documented()).filteredOn(Machine::runStrategy).hasSize(7);
         assertThat(Machine.documented()).doesNotHaveDuplicates().hasSize(15);
     }

@@ -57,8 +57,7 @@ class ServiceProcessTest {
     }
 
     @Test
-    void control_plane_that_cannot_start_is_given_up_with_a_word_where_to_look()
-            throws IOException {
+    void a_control_plane_that_cannot_start_fails_with_the_location_of_its_log() throws IOException {
         launcher("echo no brokers; exit 2");
         try (ServiceProcess process = start()) {
             await().atMost(SOON)

@@ -172,14 +172,14 @@ public record Inspection(
         Future<JsonNode> groups = cluster.read("/apis");
         Future<Set<String>> ours =
                 cluster.read("/apis/" + ApiGroups.CANONICAL + "/" + ApiGroups.VERSION)
-                        .map(answer -> resources(answer, ApiGroups.CANONICAL))
+                        .map(response -> resources(response, ApiGroups.CANONICAL))
                         .otherwise(Set.of());
         List<Future<Set<String>>> admission =
                 Stream.of("v1", "v1beta1")
                         .map(
                                 served ->
                                         cluster.read("/apis/" + ADMISSION + "/" + served)
-                                                .map(answer -> resources(answer, ADMISSION))
+                                                .map(response -> resources(response, ADMISSION))
                                                 .otherwise(Set.of()))
                         .toList();
         Future<List<JsonNode>> classes =
@@ -188,7 +188,7 @@ public record Inspection(
         Instant sentAt = clock.instant();
         Future<Optional<Duration>> ahead =
                 cluster.review(SELF_REVIEW, newReview("authentication.k8s.io", "SelfSubjectReview"))
-                        .map(answer -> ahead(answer, sentAt))
+                        .map(response -> ahead(response, sentAt))
                         .otherwise(Optional.empty());
         List<RequiredPermission> denied = denied(cluster);
         Set<String> apiGroups = groups(await(groups));
@@ -205,7 +205,7 @@ public record Inspection(
     }
 
     private List<RequiredPermission> denied(KubernetesCluster cluster) {
-        List<Future<Boolean>> answers = new ArrayList<>();
+        List<Future<Boolean>> results = new ArrayList<>();
         for (RequiredPermission right : needed) {
             ObjectNode question = newReview("authorization.k8s.io", "SelfSubjectAccessReview");
             String[] parts = right.resource().split("/", 2);
@@ -221,13 +221,13 @@ public record Inspection(
             if (!right.name().isEmpty()) {
                 attributes.put("name", right.name());
             }
-            answers.add(
+            results.add(
                     cluster.review(AUTHORIZATION + "selfsubjectaccessreviews", question)
-                            .map(answer -> answer.at("/status/allowed").asBoolean()));
+                            .map(response -> response.at("/status/allowed").asBoolean()));
         }
         List<RequiredPermission> denied = new ArrayList<>();
-        for (int i = 0; i < answers.size(); i++) {
-            if (!await(answers.get(i))) {
+        for (int i = 0; i < results.size(); i++) {
+            if (!await(results.get(i))) {
                 denied.add(needed.get(i));
             }
         }
@@ -241,9 +241,9 @@ public record Inspection(
                 .put("kind", kind);
     }
 
-    private static Optional<Duration> ahead(JsonNode answer, Instant sentAt) {
+    private static Optional<Duration> ahead(JsonNode response, Instant sentAt) {
         try {
-            Instant theirs = Instant.parse(answer.at("/metadata/creationTimestamp").asText());
+            Instant theirs = Instant.parse(response.at("/metadata/creationTimestamp").asText());
             return Optional.of(Duration.between(sentAt, theirs));
         } catch (DateTimeException e) {
             return Optional.empty();

@@ -6,11 +6,11 @@ import io.siterecovery.platform.Setting;
 import io.siterecovery.platform.kafka.KafkaSettings;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAdminCalls.Feature;
-import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.Acl;
-import io.siterecovery.tenants.core.KafkaPlan.Pattern;
-import io.siterecovery.tenants.core.KafkaPlan.Topic;
-import io.siterecovery.tenants.core.KafkaPlan.Verb;
+import io.siterecovery.tenants.core.KafkaResources;
+import io.siterecovery.tenants.core.KafkaResources.Acl;
+import io.siterecovery.tenants.core.KafkaResources.Pattern;
+import io.siterecovery.tenants.core.KafkaResources.Topic;
+import io.siterecovery.tenants.core.KafkaResources.Verb;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public final class KafkaAccess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaAccess.class);
 
-    private final KafkaAdminCalls answers;
+    private final KafkaAdminCalls calls;
     private final KafkaQuotas quotas;
     private final KafkaUsers users;
     private final Admin admin;
@@ -91,9 +91,9 @@ public final class KafkaAccess implements AutoCloseable {
             Admin admin,
             int replication,
             DeletionEvents deletions) {
-        this.answers = new KafkaAdminCalls(vertx);
-        this.quotas = new KafkaQuotas(admin, answers);
-        this.users = new KafkaUsers(admin, answers, connection, deletions);
+        this.calls = new KafkaAdminCalls(vertx);
+        this.quotas = new KafkaQuotas(admin, calls);
+        this.users = new KafkaUsers(admin, calls, connection, deletions);
         this.admin = admin;
         this.replication = (short) replication;
         this.deletions = deletions;
@@ -104,32 +104,31 @@ public final class KafkaAccess implements AutoCloseable {
     }
 
     /** Creates missing topics and ACLs, and corrects quotas. Users are created one at a time. */
-    public void ensure(KafkaPlan plan) {
-        topics(plan.topics());
-        answers.ifSupported(Feature.RIGHTS, () -> ensureAcls(plan.acls()));
-        answers.ifSupported(Feature.QUOTAS, () -> quotas.ensure(plan.quotas()));
+    public void ensure(KafkaResources resources) {
+        topics(resources.topics());
+        calls.ifSupported(Feature.RIGHTS, () -> ensureAcls(resources.acls()));
+        calls.ifSupported(Feature.QUOTAS, () -> quotas.ensure(resources.quotas()));
     }
 
     /**
      * The topics, users and ACLs that are missing on the brokers.
      *
-     * @param names as from {@link KafkaPlan#names} and {@link KafkaPlan#userNamed}
+     * @param names as from {@link KafkaResources#names} and {@link KafkaResources#userNamed}
      */
     public Set<String> missing(Set<String> names) {
         Set<String> missing = new TreeSet<>(names);
-        topicNames().forEach(topic -> missing.remove(KafkaPlan.topicNamed(topic)));
-        Set<String> found = answers.ifSupported(Feature.USERS, Set.of(), users::names);
-        if (answers.supports(Feature.USERS)) {
-            found.forEach(user -> missing.remove(KafkaPlan.userNamed(user)));
+        topicNames().forEach(topic -> missing.remove(KafkaResources.topicNamed(topic)));
+        Set<String> found = calls.ifSupported(Feature.USERS, Set.of(), users::names);
+        if (calls.supports(Feature.USERS)) {
+            found.forEach(user -> missing.remove(KafkaResources.userNamed(user)));
         } else {
-            missing.removeIf(name -> name.startsWith(KafkaPlan.userNamed("")));
+            missing.removeIf(name -> name.startsWith(KafkaResources.userNamed("")));
         }
-        List<AclBinding> rights =
-                answers.ifSupported(Feature.RIGHTS, List.of(), () -> bindings(""));
-        if (answers.supports(Feature.RIGHTS)) {
-            rights.forEach(one -> missing.remove(KafkaPlan.aclsOf(userOf(one))));
+        List<AclBinding> rights = calls.ifSupported(Feature.RIGHTS, List.of(), () -> bindings(""));
+        if (calls.supports(Feature.RIGHTS)) {
+            rights.forEach(one -> missing.remove(KafkaResources.aclsOf(userOf(one))));
         } else {
-            missing.removeIf(name -> name.startsWith(KafkaPlan.aclsOf("")));
+            missing.removeIf(name -> name.startsWith(KafkaResources.aclsOf("")));
         }
         return missing;
     }
@@ -145,14 +144,14 @@ public final class KafkaAccess implements AutoCloseable {
      * @param prefix of the names of users and topics, for example {@code dr-prod.}
      */
     public void remove(String prefix, List<String> groups, Cause cause) {
-        answers.ifSupported(
+        calls.ifSupported(
                 Feature.USERS,
                 () ->
                         users.names().stream()
                                 .filter(user -> user.startsWith(prefix))
                                 .forEach(user -> users.delete(user, cause)));
-        answers.ifSupported(Feature.RIGHTS, () -> removeAcls(prefix, cause));
-        answers.ifSupported(
+        calls.ifSupported(Feature.RIGHTS, () -> removeAcls(prefix, cause));
+        calls.ifSupported(
                 Feature.QUOTAS,
                 () -> deletions.deletedInKafka("quotas of", quotas.remove(prefix), cause));
         removeGroups(prefix, groups, cause);
@@ -171,16 +170,16 @@ public final class KafkaAccess implements AutoCloseable {
         topicNames().stream()
                 .filter(t -> t.startsWith(prefix))
                 .forEach(t -> found.add("topic " + t));
-        answers.ifSupported(
+        calls.ifSupported(
                 Feature.USERS,
                 () ->
                         users.names().stream()
                                 .filter(u -> u.startsWith(prefix))
                                 .forEach(u -> found.add("user " + u)));
-        answers.ifSupported(
+        calls.ifSupported(
                 Feature.RIGHTS,
                 () -> bindings(prefix).forEach(b -> found.add("right " + b.entry().principal())));
-        answers.ifSupported(
+        calls.ifSupported(
                 Feature.QUOTAS, () -> quotas.users(prefix).forEach(u -> found.add("quota " + u)));
         return found;
     }
@@ -343,7 +342,7 @@ public final class KafkaAccess implements AutoCloseable {
         }
     }
 
-    private <T> T result(KafkaFuture<T> answer) {
-        return answers.of(answer);
+    private <T> T result(KafkaFuture<T> result) {
+        return calls.of(result);
     }
 }

@@ -41,11 +41,11 @@ final class KafkaAdminCalls {
         this.vertx = vertx;
     }
 
-    <T> T of(KafkaFuture<T> answer) {
+    <T> T of(KafkaFuture<T> result) {
         try {
             return await(
                     Future.fromCompletionStage(
-                            answer.toCompletionStage(), vertx.getOrCreateContext()));
+                            result.toCompletionStage(), vertx.getOrCreateContext()));
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
@@ -63,9 +63,9 @@ final class KafkaAdminCalls {
      */
     <T> T ifSupported(Feature part, T otherwise, Supplier<T> request) {
         try {
-            T answer = request.get();
+            T result = request.get();
             refused.remove(part);
-            return answer;
+            return result;
         } catch (RetriableException | AuthenticationException e) {
             throw e;
         } catch (ApiException e) {

@@ -1,6 +1,6 @@
 package io.siterecovery.tenants.adapter;
 
-import io.siterecovery.tenants.core.KafkaPlan.Quota;
+import io.siterecovery.tenants.core.KafkaResources.Quota;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -34,7 +34,7 @@ public final class KafkaUsers {
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final Admin admin;
-    private final KafkaAdminCalls answers;
+    private final KafkaAdminCalls calls;
     private final Configuration.Kafka connection;
     private final DeletionEvents deletions;
 
@@ -52,12 +52,12 @@ public final class KafkaUsers {
 
     KafkaUsers(
             Admin admin,
-            KafkaAdminCalls answers,
+            KafkaAdminCalls calls,
             Configuration.Kafka connection,
             DeletionEvents deletions) {
         this.deletions = deletions;
         this.admin = admin;
-        this.answers = answers;
+        this.calls = calls;
         this.connection = connection;
     }
 
@@ -66,7 +66,7 @@ public final class KafkaUsers {
      */
     public boolean canCreate(KafkaCredential credential) {
         return mechanism(credential) != ScramMechanism.UNKNOWN
-                && answers.supports(Feature.USERS)
+                && calls.supports(Feature.USERS)
                 && ours != CreatedUserLogin.REFUSED;
     }
 
@@ -84,7 +84,7 @@ public final class KafkaUsers {
     public boolean ensure(KafkaCredential credential) {
         boolean exists =
                 mechanism(credential) != ScramMechanism.UNKNOWN
-                        && answers.ifSupported(
+                        && calls.ifSupported(
                                 Feature.USERS,
                                 false,
                                 () -> {
@@ -107,7 +107,7 @@ public final class KafkaUsers {
     }
 
     private Map<String, UserScramCredentialsDescription> all() {
-        return answers.of(admin.describeUserScramCredentials().all());
+        return calls.of(admin.describeUserScramCredentials().all());
     }
 
     Set<String> names() {
@@ -120,7 +120,7 @@ public final class KafkaUsers {
         }
         // An existing user's password may differ from its Secret, for example after a restore, so
         // reset it before blaming the brokers.
-        answers.ifSupported(Feature.USERS, () -> setPassword(credential));
+        calls.ifSupported(Feature.USERS, () -> setPassword(credential));
         try {
             verifyLogin(credential);
             return CreatedUserLogin.LET_IN;
@@ -135,7 +135,7 @@ public final class KafkaUsers {
 
     /** Creates a user or changes its password. */
     public void setPassword(KafkaCredential credential) {
-        answers.of(
+        calls.of(
                 admin.alterUserScramCredentials(
                                 List.of(
                                         new UserScramCredentialUpsertion(
@@ -191,7 +191,7 @@ public final class KafkaUsers {
         }
         Map<String, String> settings = KafkaSettings.admin(connection, brokers, login);
         try (Admin trial = Admin.create(Map.<String, Object>copyOf(settings))) {
-            answers.of(trial.describeCluster().nodes());
+            calls.of(trial.describeCluster().nodes());
         } catch (TimeoutException e) {
             // The listener that other clients use may be unreachable from this process.
             if (here) {
@@ -202,14 +202,14 @@ public final class KafkaUsers {
 
     /** Removes the previous user of a rotated credential. */
     public void remove(String user) {
-        answers.ifSupported(Feature.USERS, () -> delete(user, Cause.CREDENTIAL_ROTATED));
+        calls.ifSupported(Feature.USERS, () -> delete(user, Cause.CREDENTIAL_ROTATED));
     }
 
     void delete(String user, Cause cause) {
         for (ScramMechanism mechanism :
                 List.of(ScramMechanism.SCRAM_SHA_512, ScramMechanism.SCRAM_SHA_256)) {
             try {
-                answers.of(
+                calls.of(
                         admin.alterUserScramCredentials(
                                         List.of(new UserScramCredentialDeletion(user, mechanism)))
                                 .all());

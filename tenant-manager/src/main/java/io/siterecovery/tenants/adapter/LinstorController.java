@@ -18,7 +18,7 @@ import io.siterecovery.platform.linstor.LinstorRefusal;
 import io.siterecovery.platform.linstor.LinstorSecret;
 import io.siterecovery.platform.linstor.LinstorUrl;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,13 +41,15 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
      * @param where {@code spec.linstor} of the ProtectionZone
      */
     public List<JsonNode> nodes(
-            String deployment, JsonNode where, Function<Role, Optional<SecretText>> kubeconfigs) {
+            String deployment,
+            JsonNode where,
+            Function<SiteRole, Optional<SecretText>> kubeconfigs) {
         try {
-            Optional<ServiceAnswer> answer =
+            Optional<ServiceAnswer> response =
                     where.hasNonNull("url")
                             ? Optional.of(atUrl(deployment, where.path("url").asText()))
                             : proxied(where, kubeconfigs);
-            return answer.filter(one -> one.isSuccess() && one.body().isArray())
+            return response.filter(one -> one.isSuccess() && one.body().isArray())
                     .map(one -> one.body().valueStream().toList())
                     .orElse(List.of());
         } catch (KubernetesFailure
@@ -72,7 +74,7 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
     }
 
     private Optional<ServiceAnswer> proxied(
-            JsonNode where, Function<Role, Optional<SecretText>> kubeconfigs)
+            JsonNode where, Function<SiteRole, Optional<SecretText>> kubeconfigs)
             throws Kubeconfig.Refused {
         ServiceRequest request =
                 new ServiceRequest(
@@ -82,7 +84,7 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
                         NODES,
                         null,
                         TIMEOUT);
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             if (role.value().equals(where.path("cluster").asText())) {
                 Optional<SecretText> text = kubeconfigs.apply(role);
                 if (text.isEmpty()) {

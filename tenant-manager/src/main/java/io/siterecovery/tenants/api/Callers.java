@@ -181,14 +181,14 @@ final class Callers {
     }
 
     private <K, T> T cached(
-            Cache<K, CachedAnswer<T>> answers, K key, Supplier<T> ask, Function<T, Duration> keep) {
-        CachedAnswer<T> known = answers.getIfPresent(key);
+            Cache<K, CachedAnswer<T>> cache, K key, Supplier<T> ask, Function<T, Duration> keep) {
+        CachedAnswer<T> known = cache.getIfPresent(key);
         if (known != null && known.until().isAfter(clock.instant())) {
             return known.answer();
         }
-        T answer = ask.get();
-        answers.put(key, new CachedAnswer<>(answer, clock.instant().plus(keep.apply(answer))));
-        return answer;
+        T result = ask.get();
+        cache.put(key, new CachedAnswer<>(result, clock.instant().plus(keep.apply(result))));
+        return result;
     }
 
     private static <K, V> Cache<K, V> cache() {

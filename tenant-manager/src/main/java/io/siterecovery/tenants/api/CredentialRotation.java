@@ -6,9 +6,9 @@ import io.siterecovery.model.SecretText;
 import io.siterecovery.tenants.api.Callers.Caller;
 import io.siterecovery.tenants.api.Problem.Kind;
 import io.siterecovery.tenants.core.Access;
-import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
-import io.siterecovery.tenants.core.Preflight;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.KafkaResources.ClientRole;
+import io.siterecovery.tenants.core.OnboardingPreflight;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import io.siterecovery.tenants.reconciler.Deployments;
@@ -47,19 +47,20 @@ final class CredentialRotation {
                 return known.view(name);
             }
         }
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             if (credential.equals(role.value() + "-agents")) {
                 rotateAgents(caller, name, zone, role);
                 return known.view(name);
             }
         }
-        Role role = credential.equals(Role.DR.kubeconfigSecret()) ? Role.DR : Role.PRIMARY;
+        SiteRole role =
+                credential.equals(SiteRole.DR.kubeconfigSecret()) ? SiteRole.DR : SiteRole.PRIMARY;
         SecretText sent = SecretText.of(body.path("kubeconfig").asText(""));
         RequestBody.checkKubeconfig(sent, "/kubeconfig");
         SecretText kubeconfig = RequestBody.reduced(sent);
         List<String> faults =
                 checks.validate(zone, role, kubeconfig, known.policy(name)).stream()
-                        .filter(finding -> finding.outcome() == Preflight.Outcome.FAILED)
+                        .filter(finding -> finding.outcome() == OnboardingPreflight.Outcome.FAILED)
                         .filter(finding -> finding.check().isAboutCredential())
                         .map(finding -> finding.check().word() + ": " + finding.message())
                         .toList();
@@ -78,7 +79,7 @@ final class CredentialRotation {
      * Rotates the agents' credential. Other deployments may share the cluster, so only a platform
      * administrator may do this.
      */
-    private void rotateAgents(Caller caller, String name, JsonNode zone, Role role) {
+    private void rotateAgents(Caller caller, String name, JsonNode zone, SiteRole role) {
         if (!callers.isAllowed(caller, Access.SET_POLICY, Optional.of(name))) {
             throw new Problem(
                     Kind.FORBIDDEN,

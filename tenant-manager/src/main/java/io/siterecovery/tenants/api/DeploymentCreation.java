@@ -12,7 +12,7 @@ import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.api.Problem.Kind;
 import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 final class DeploymentCreation {
 
-    private static final String ORDER_DIGEST = ApiGroups.PREFIX + "order-digest";
+    private static final String REQUEST_DIGEST = ApiGroups.PREFIX + "order-digest";
     private static final String IDEMPOTENCY_KEY = ApiGroups.PREFIX + "idempotency-key";
 
     private final KnownDeployments known;
@@ -50,32 +50,32 @@ final class DeploymentCreation {
     }
 
     ObjectNode create(JsonNode body, String idempotencyKey) {
-        DeploymentRequest order = RequestBody.read(body, DeploymentRequest.class);
+        DeploymentRequest request = RequestBody.read(body, DeploymentRequest.class);
         String digest = digest(body);
-        Optional<ObjectNode> earlier = earlier(order.name(), digest, idempotencyKey);
+        Optional<ObjectNode> earlier = earlier(request.name(), digest, idempotencyKey);
         if (earlier.isPresent()) {
             return earlier.get();
         }
-        refuseUnusable(order);
-        DeploymentRequest stored = order.withKubeconfigs(RequestBody::reduced);
+        refuseUnusable(request);
+        DeploymentRequest stored = request.withKubeconfigs(RequestBody::reduced);
         Optional<JsonNode> namespace =
-                quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(order.name()));
+                quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(request.name()));
         if (namespace.filter(present -> !Quorum.isOurs(present)).isPresent()) {
             throw new Problem(
                     Kind.EXISTS,
                     "the namespace "
-                            + Manifests.namespaceOf(order.name())
+                            + Manifests.namespaceOf(request.name())
                             + " exists and was not created by Site Recovery; choose another name",
                     "/name",
                     List.of());
         }
         Map<String, String> annotations = new HashMap<>();
-        annotations.put(ORDER_DIGEST, digest);
+        annotations.put(REQUEST_DIGEST, digest);
         if (!idempotencyKey.isEmpty()) {
             annotations.put(IDEMPOTENCY_KEY, idempotencyKey);
         }
         reconciler.accept(stored, annotations);
-        return known.view(order.name());
+        return known.view(request.name());
     }
 
     private Optional<ObjectNode> earlier(String name, String digest, String key) {
@@ -91,7 +91,7 @@ final class DeploymentCreation {
         if (!known.exists(name)) {
             return Optional.empty();
         }
-        if (digest.equals(annotation(name, ORDER_DIGEST))) {
+        if (digest.equals(annotation(name, REQUEST_DIGEST))) {
             return Optional.of(known.view(name));
         }
         if (!key.isEmpty() && key.equals(annotation(name, IDEMPOTENCY_KEY))) {
@@ -109,28 +109,29 @@ final class DeploymentCreation {
                 .orElse("");
     }
 
-    private void refuseUnusable(DeploymentRequest order) {
-        RequestBody.checkRanges(order.allowedCidrs() == null ? List.of() : order.allowedCidrs());
-        String primary = order.clusters().primary().name();
-        if (primary.equals(order.clusters().dr().name())) {
+    private void refuseUnusable(DeploymentRequest request) {
+        RequestBody.checkRanges(
+                request.allowedCidrs() == null ? List.of() : request.allowedCidrs());
+        String primary = request.clusters().primary().name();
+        if (primary.equals(request.clusters().dr().name())) {
             throw new Problem(
                     Kind.INVALID,
                     "primary and dr must be different clusters, but both are named " + primary,
                     "/clusters/dr/name",
                     List.of());
         }
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             String pointer = "/clusters/" + role.value();
-            if (order.clusters().of(role).name().equals("quorum")) {
+            if (request.clusters().of(role).name().equals("quorum")) {
                 throw new Problem(
                         Kind.INVALID,
                         "the name quorum is reserved for the quorum cluster",
                         pointer + "/name",
                         List.of());
             }
-            SecretText kubeconfig = order.clusters().of(role).kubeconfig();
+            SecretText kubeconfig = request.clusters().of(role).kubeconfig();
             RequestBody.checkKubeconfig(kubeconfig, pointer + "/kubeconfig");
-            checks.refusal(kubeconfig, TenantPolicy.of(order))
+            checks.refusal(kubeconfig, TenantPolicy.of(request))
                     .ifPresent(
                             why -> {
                                 throw new Problem(

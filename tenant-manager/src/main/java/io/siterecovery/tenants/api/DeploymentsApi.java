@@ -14,9 +14,9 @@ import io.siterecovery.tenants.api.Problem.Kind;
 import io.siterecovery.tenants.core.Access;
 import io.siterecovery.tenants.core.Limits;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Preflight;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.OnboardingPreflight;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
@@ -202,10 +202,10 @@ final class DeploymentsApi {
     ObjectNode preflight(String name) {
         JsonNode zone = known.zone(name);
         TenantPolicy terms = known.policy(name);
-        Map<Role, List<Finding>> findings = checks.preflight(name, zone, terms);
-        ObjectNode answer = ResourceJson.mapper().createObjectNode();
-        answer.put("passed", findings.values().stream().allMatch(Preflight::passed));
-        var clusters = answer.putArray("clusters");
+        Map<SiteRole, List<Finding>> findings = checks.preflight(name, zone, terms);
+        ObjectNode response = ResourceJson.mapper().createObjectNode();
+        response.put("passed", findings.values().stream().allMatch(OnboardingPreflight::passed));
+        var clusters = response.putArray("clusters");
         findings.forEach(
                 (role, found) -> {
                     ObjectNode cluster = clusters.addObject();
@@ -214,7 +214,7 @@ final class DeploymentsApi {
                     var list = cluster.putArray("findings");
                     found.forEach(finding -> list.add(json(finding)));
                 });
-        return answer;
+        return response;
     }
 
     ObjectNode cordon(String name, JsonNode body) {

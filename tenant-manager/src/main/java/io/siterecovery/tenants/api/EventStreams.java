@@ -238,18 +238,18 @@ final class EventStreams {
     }
 
     private static void checkOn(Context context, Runnable checkAccess) {
-        var answer = new CompletableFuture<Void>();
+        var result = new CompletableFuture<Void>();
         context.runOnContext(
                 now -> {
                     try {
                         checkAccess.run();
-                        answer.complete(null);
+                        result.complete(null);
                     } catch (RuntimeException e) {
-                        answer.completeExceptionally(e);
+                        result.completeExceptionally(e);
                     }
                 });
         try {
-            answer.join();
+            result.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException why ? why : e;
         }

@@ -58,9 +58,9 @@ final class KnownDeployments {
     }
 
     ObjectNode view(String name) {
-        Optional<DeploymentRequest> order = reconciler.requestOf(name);
-        TenantPolicy terms = order.map(TenantPolicy::of).orElseGet(() -> policy(name));
-        return DeploymentView.of(name, all().zone(name), order, terms);
+        Optional<DeploymentRequest> request = reconciler.requestOf(name);
+        TenantPolicy terms = request.map(TenantPolicy::of).orElseGet(() -> policy(name));
+        return DeploymentView.of(name, all().zone(name), request, terms);
     }
 
     /**

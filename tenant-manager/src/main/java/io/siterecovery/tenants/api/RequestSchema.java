@@ -167,13 +167,13 @@ final class RequestSchema {
 
     private void validateList(JsonNode list, Field field) {
         requireRange(field, list.size(), "minItems", "maxItems", "has " + list.size() + " items");
-        Set<String> seen = new HashSet<>();
+        Set<String> visited = new HashSet<>();
         for (int i = 0; i < list.size(); i++) {
             JsonNode item = list.get(i);
             if (items != null) {
                 items.validate(item, field.item(i));
             }
-            if (schema.path("uniqueItems").asBoolean() && !seen.add(item.toString())) {
+            if (schema.path("uniqueItems").asBoolean() && !visited.add(item.toString())) {
                 throw wrong(field.item(i), item, "must not be listed twice");
             }
         }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.tenants.api.Problem.Kind;
-import io.siterecovery.tenants.core.Role;
 import io.siterecovery.tenants.core.SiteReplacement.Decision;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.SiteReplacements;
 import java.util.List;
@@ -71,8 +71,8 @@ final class SiteReplacementApi {
         return RequestBody.reduced(sent);
     }
 
-    private static Role role(JsonNode zone, String site) {
-        return Stream.of(Role.values())
+    private static SiteRole role(JsonNode zone, String site) {
+        return Stream.of(SiteRole.values())
                 .filter(role -> name(zone, role).equals(site))
                 .findFirst()
                 .orElseThrow(
@@ -82,13 +82,13 @@ final class SiteReplacementApi {
                                         "the deployment has no site %s; its sites are %s and %s"
                                                 .formatted(
                                                         site,
-                                                        name(zone, Role.PRIMARY),
-                                                        name(zone, Role.DR)),
+                                                        name(zone, SiteRole.PRIMARY),
+                                                        name(zone, SiteRole.DR)),
                                         "/site",
                                         List.of()));
     }
 
-    private static String name(JsonNode zone, Role role) {
+    private static String name(JsonNode zone, SiteRole role) {
         return zone.path("spec").path(role.value()).path("name").asText();
     }
 }

@@ -126,7 +126,7 @@ public final class TenantManager extends VerticleBase {
         stopActions.push(kafka::close);
         DeletionEvents deletions =
                 new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
-        Quorum hub = new Quorum(quorum, deletions);
+        Quorum quorumCluster = new Quorum(quorum, deletions);
         KafkaAccess access =
                 new KafkaAccess(
                         vertx,
@@ -138,7 +138,7 @@ public final class TenantManager extends VerticleBase {
                         vertx, configuration.kubernetesDeadline(), requiredPermissions(), clock);
         ClusterChecks checks =
                 new ClusterChecks(
-                        hub,
+                        quorumCluster,
                         inspection,
                         new AgentHeartbeats(kafka.reader()),
                         AddressRules.of(configuration, quorumKubeconfig),
@@ -148,7 +148,7 @@ public final class TenantManager extends VerticleBase {
                 new DeploymentReconciler(
                         vertx,
                         vertx.getOrCreateContext(),
-                        hub,
+                        quorumCluster,
                         access,
                         checks,
                         configuration,
@@ -167,20 +167,24 @@ public final class TenantManager extends VerticleBase {
         RunningInstances instances = new RunningInstances(configuration.kafka());
         stopActions.push(instances::close);
 
-        KnownDeployments known = new KnownDeployments(reconciler, hub);
+        KnownDeployments known = new KnownDeployments(reconciler, quorumCluster);
         Router router = Router.router(vertx);
         router.errorHandler(400, Api::refuseMalformedPath);
         endpoints(router, reconciler);
         router.route()
                 .subRouter(
                         new Api(
-                                        new DeploymentsApi(known, reconciler, hub, checks, callers),
-                                        new DeploymentCreation(known, reconciler, hub, checks),
+                                        new DeploymentsApi(
+                                                known, reconciler, quorumCluster, checks, callers),
+                                        new DeploymentCreation(
+                                                known, reconciler, quorumCluster, checks),
                                         new CredentialRotation(known, reconciler, checks, callers),
                                         new SiteReplacementApi(
                                                 known,
                                                 new SiteReplacements(
-                                                        hub, checks, reconciler.deployments())),
+                                                        quorumCluster,
+                                                        checks,
+                                                        reconciler.deployments())),
                                         new EventStreams(vertx, configuration.kafka()),
                                         instances,
                                         callers,

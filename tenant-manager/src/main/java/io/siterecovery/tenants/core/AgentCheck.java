@@ -2,9 +2,9 @@ package io.siterecovery.tenants.core;
 
 import io.siterecovery.events.drbd.DrbdVersions;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.Preflight.Check;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,10 +18,10 @@ final class AgentCheck {
     static Finding of(List<Agent> agents, Instant now) {
         List<Agent> fresh =
                 agents.stream()
-                        .filter(agent -> agent.lastBeat().plus(TIMEOUT).isAfter(now))
+                        .filter(agent -> agent.lastHeartbeat().plus(TIMEOUT).isAfter(now))
                         .toList();
         if (fresh.isEmpty()) {
-            return Preflight.failed(
+            return OnboardingPreflight.failed(
                     Check.AGENTS,
                     agents.isEmpty()
                             ? "no node agent has sent a heartbeat; install drbd-agent on the nodes"
@@ -71,7 +71,7 @@ final class AgentCheck {
         // Agents also run on nodes that need no DRBD, such as those of the control plane.
         return late > 0 || versions.size() > 1 || !old.isEmpty()
                 ? warning(shown)
-                : Preflight.ok(Check.AGENTS, shown);
+                : OnboardingPreflight.ok(Check.AGENTS, shown);
     }
 
     private static List<String> nodes(List<Agent> agents, String drbd) {

@@ -1,8 +1,8 @@
 package io.siterecovery.tenants.core;
 
-import io.siterecovery.tenants.core.Preflight.Check;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -29,7 +29,7 @@ public record CredentialLifetime(Optional<Instant> issued, Optional<Instant> exp
      *
      * @param role of the site in the deployment
      */
-    public Finding finding(Role role, Instant now) {
+    public Finding finding(SiteRole role, Instant now) {
         String since = issued.map(at -> "issued on " + day(at) + ", ").orElse("");
         if (expires.isEmpty()) {
             return new Finding(Check.CREDENTIAL, Outcome.OK, since + "no known expiry");

@@ -44,7 +44,7 @@ public record DeploymentRequest(
 
     public record Clusters(Cluster primary, Cluster dr) {
 
-        public Cluster of(Role role) {
+        public Cluster of(SiteRole role) {
             return switch (role) {
                 case PRIMARY -> primary;
                 case DR -> dr;
@@ -87,18 +87,18 @@ public record DeploymentRequest(
 
     /** The request as JSON, including its kubeconfigs, for the Secret that stores it. */
     public SecretText text() {
-        ObjectNode order = ResourceJson.write(this);
-        for (Role role : Role.values()) {
-            order.withObject("/clusters/" + role.value())
+        ObjectNode request = ResourceJson.write(this);
+        for (SiteRole role : SiteRole.values()) {
+            request.withObject("/clusters/" + role.value())
                     .put("kubeconfig", clusters.of(role).kubeconfig().text());
         }
-        return SecretText.of(order.toString());
+        return SecretText.of(request.toString());
     }
 
-    public ProtectionZoneSpec zone(Map<Role, String> clusterIds) {
+    public ProtectionZoneSpec zone(Map<SiteRole, String> clusterIds) {
         return ProtectionZoneSpecBuilder.builder()
-                .primary(site(Role.PRIMARY, clusterIds))
-                .dr(site(Role.DR, clusterIds))
+                .primary(site(SiteRole.PRIMARY, clusterIds))
+                .dr(site(SiteRole.DR, clusterIds))
                 .storageModel(storageModel == null ? "linstor" : storageModel)
                 .namespaces(namespaces)
                 .failureResponse(failureResponse == null ? "Manual" : failureResponse)
@@ -111,7 +111,7 @@ public record DeploymentRequest(
                 .build();
     }
 
-    private ProtectionZoneSpec.Site site(Role role, Map<Role, String> clusterIds) {
+    private ProtectionZoneSpec.Site site(SiteRole role, Map<SiteRole, String> clusterIds) {
         Cluster cluster = clusters.of(role);
         return new ProtectionZoneSpec.Site(cluster.name(), cluster.aliases(), clusterIds.get(role));
     }

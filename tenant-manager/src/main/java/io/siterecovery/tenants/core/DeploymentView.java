@@ -14,12 +14,12 @@ public final class DeploymentView {
      * Describes a deployment.
      *
      * @param zone absent while the deployment is being created
-     * @param order absent once it is complete
+     * @param request absent once it is complete
      */
     public static ObjectNode of(
             String name,
             Optional<JsonNode> zone,
-            Optional<DeploymentRequest> order,
+            Optional<DeploymentRequest> request,
             TenantPolicy terms) {
         ObjectNode view = ResourceJson.mapper().createObjectNode();
         view.put("name", name).put("namespace", Manifests.namespaceOf(name));
@@ -28,7 +28,7 @@ public final class DeploymentView {
         } else {
             view.put("phase", "Provisioning");
             view.put("message", "creating the namespace and the Kafka topics, users and ACLs");
-            order.ifPresent(o -> ofOrder(o, view));
+            request.ifPresent(o -> ofRequest(o, view));
         }
         view.put("isolation", terms.isolation()).put("protocol", terms.protocol());
         terms.allowedCidrs().forEach(view.putArray("allowedCidrs")::add);
@@ -73,8 +73,8 @@ public final class DeploymentView {
                 status.path("conditions").isArray() ? status.path("conditions") : view.arrayNode());
     }
 
-    private static void ofOrder(DeploymentRequest order, ObjectNode view) {
-        ofSpec(ResourceJson.write(order.zone(Map.of())), view);
+    private static void ofRequest(DeploymentRequest request, ObjectNode view) {
+        ofSpec(ResourceJson.write(request.zone(Map.of())), view);
     }
 
     private static void ofSpec(JsonNode spec, ObjectNode view) {
@@ -95,7 +95,7 @@ public final class DeploymentView {
             }
         }
         ObjectNode clusters = view.putObject("clusters");
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             clusters.set(role.value(), spec.path(role.value()).deepCopy());
         }
     }

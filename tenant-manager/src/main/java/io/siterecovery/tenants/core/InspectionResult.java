@@ -117,13 +117,13 @@ public sealed interface InspectionResult {
      */
     record Agent(
             String node,
-            Instant lastBeat,
+            Instant lastHeartbeat,
             String drbd,
             Optional<ActionSupport> actions,
             boolean startupTaint) {
 
-        public Agent(String node, Instant lastBeat, String drbd) {
-            this(node, lastBeat, drbd, Optional.empty(), true);
+        public Agent(String node, Instant lastHeartbeat, String drbd) {
+            this(node, lastHeartbeat, drbd, Optional.empty(), true);
         }
 
         /** The agent runs, but cannot read DRBD's state. */

@@ -2,9 +2,9 @@ package io.siterecovery.tenants.core;
 
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.LinstorSatellite.Connection;
-import io.siterecovery.tenants.core.Preflight.Check;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,16 +29,16 @@ public final class LinstorChecks {
     }
 
     /** The check of the components that run at a site. */
-    static Finding components(Linstor seen) {
+    static Finding components(Linstor inspection) {
         List<String> warnings = new ArrayList<>();
-        if (!seen.controllers().isEmpty()) {
+        if (!inspection.controllers().isEmpty()) {
             warnings.add(
                     "the LINSTOR controller runs at this site ("
-                            + String.join(", ", seen.controllers())
+                            + String.join(", ", inspection.controllers())
                             + "), so the other site cannot attach volumes if this one is lost: run the controller outside both sites");
         }
         List<String> localOnly =
-                seen.classes().stream()
+                inspection.classes().stream()
                         .filter(LinstorClass::localOnly)
                         .map(LinstorClass::name)
                         .toList();
@@ -49,7 +49,7 @@ public final class LinstorChecks {
                             + " prevents VMs from starting on nodes without a replica: set allowRemoteVolumeAccess: \"true\"");
         }
         List<LinstorClass> untuned =
-                seen.classes().stream()
+                inspection.classes().stream()
                         .filter(one -> one.replicas() > 1 && !one.unsetOptions().isEmpty())
                         .toList();
         if (!untuned.isEmpty()) {
@@ -63,16 +63,16 @@ public final class LinstorChecks {
                                     .collect(Collectors.joining(" and "))
                             + ". With DRBD's defaults, the resync of a large, busy disk takes months, and a delay of 0.5 s drops a link: unless LINSTOR sets them elsewhere, copy them from deploy/linstor/two-sites/storage-class.yaml");
         }
-        if (!seen.inPodNetwork().isEmpty()) {
+        if (!inspection.inPodNetwork().isEmpty()) {
             warnings.add(
                     "LINSTOR satellites use the pod network ("
-                            + Finding.some(seen.inPodNetwork())
+                            + Finding.some(inspection.inPodNetwork())
                             + "), so they cannot replicate unless the sites share that network: set hostNetwork: true in a LinstorSatelliteConfiguration");
         }
-        if (!seen.lockedOut().isEmpty()) {
+        if (!inspection.lockedOut().isEmpty()) {
             warnings.add(
                     "LINSTOR satellites do not tolerate the startup taint ("
-                            + Finding.some(seen.lockedOut())
+                            + Finding.some(inspection.lockedOut())
                             + "), so DRBD cannot connect on a tainted node and the taint is never removed: add the toleration {key: siterecovery.trilio.io/not-ready, operator: Exists} to spec.tolerations of the LinstorCluster");
         }
         return warnings.isEmpty()
@@ -208,19 +208,19 @@ public final class LinstorChecks {
     }
 
     private static Optional<Finding> affinityController(Linstor site, OnQuorum quorum) {
-        List<String> places = new ArrayList<>();
+        List<String> locations = new ArrayList<>();
         if (!site.affinityControllers().isEmpty()) {
-            places.add("at this site (" + Finding.some(site.affinityControllers()) + ")");
+            locations.add("at this site (" + Finding.some(site.affinityControllers()) + ")");
         }
         if (quorum.hasAffinityController()) {
-            places.add("on the quorum cluster");
+            locations.add("on the quorum cluster");
         }
-        return places.isEmpty()
+        return locations.isEmpty()
                 ? Optional.empty()
                 : warning(
                         Check.AFFINITY,
                         "the LINSTOR affinity controller runs "
-                                + String.join(" and ", places)
+                                + String.join(" and ", locations)
                                 + ". "
                                 + AFFINITY_HARM);
     }

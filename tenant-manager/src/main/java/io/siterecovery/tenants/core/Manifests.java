@@ -117,7 +117,7 @@ public final class Manifests {
         return network;
     }
 
-    public static Manifest kubeconfig(String deployment, Role role, SecretText kubeconfig) {
+    public static Manifest kubeconfig(String deployment, SiteRole role, SecretText kubeconfig) {
         return secret(
                 namespaceOf(deployment), role.kubeconfigSecret(), Map.of("kubeconfig", kubeconfig));
     }

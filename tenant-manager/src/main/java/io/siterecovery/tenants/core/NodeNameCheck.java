@@ -1,9 +1,9 @@
 package io.siterecovery.tenants.core;
 
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.Preflight.Check;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

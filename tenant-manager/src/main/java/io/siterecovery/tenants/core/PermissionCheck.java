@@ -1,13 +1,13 @@
 package io.siterecovery.tenants.core;
 
-import static io.siterecovery.tenants.core.Preflight.failed;
-import static io.siterecovery.tenants.core.Preflight.ok;
+import static io.siterecovery.tenants.core.OnboardingPreflight.failed;
+import static io.siterecovery.tenants.core.OnboardingPreflight.ok;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.tenants.core.Preflight.Check;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
 import java.util.List;
 
 /**

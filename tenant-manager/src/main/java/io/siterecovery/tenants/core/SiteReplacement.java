@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 public record SiteReplacement(
         JsonNode zone,
-        Role role,
+        SiteRole role,
         ReplacedSites replaced,
         String candidate,
         Set<String> reachable,
@@ -56,7 +56,7 @@ public record SiteReplacement(
     }
 
     /** The clusterId of the cluster that has a role now; empty if it was never observed. */
-    public static String clusterId(JsonNode zone, Role role, ReplacedSites replaced) {
+    public static String clusterId(JsonNode zone, SiteRole role, ReplacedSites replaced) {
         String inZone = zone.path("spec").path(role.value()).path("clusterId").asText("");
         return replaced.override(role.value(), inZone).orElse(inZone);
     }
@@ -67,10 +67,10 @@ public record SiteReplacement(
      *
      * @param reached the clusters that its kubeconfigs point to
      */
-    public static Map<Role, String> verified(JsonNode zone, Map<Role, String> reached) {
+    public static Map<SiteRole, String> verified(JsonNode zone, Map<SiteRole, String> reached) {
         boolean passedPreflight = zone.at("/status/phase").asText().equals(ZoneProgress.ACTIVE);
-        Map<Role, String> verified = new EnumMap<>(Role.class);
-        for (Role role : Role.values()) {
+        Map<SiteRole, String> verified = new EnumMap<>(SiteRole.class);
+        for (SiteRole role : SiteRole.values()) {
             String id = clusterId(zone, role, ReplacedSites.NONE);
             String found = reached.getOrDefault(role, "");
             if (id.isEmpty() || isSameCluster(id, found)) {
@@ -222,11 +222,11 @@ public record SiteReplacement(
         return clusterId(zone, other(), replaced);
     }
 
-    private Role other() {
-        return role == Role.PRIMARY ? Role.DR : Role.PRIMARY;
+    private SiteRole other() {
+        return role == SiteRole.PRIMARY ? SiteRole.DR : SiteRole.PRIMARY;
     }
 
-    private String name(Role of) {
+    private String name(SiteRole of) {
         return zone.path("spec").path(of.value()).path("name").asText();
     }
 

@@ -34,13 +34,13 @@ public record TenantPolicy(
     /** Isolation of a deployment that is being removed: no instance runs it. */
     public static final String UNASSIGNED = "none";
 
-    public static TenantPolicy of(DeploymentRequest order) {
+    public static TenantPolicy of(DeploymentRequest request) {
         return new TenantPolicy(
-                order.isolation() == null ? "pooled" : order.isolation(),
-                order.protocol() == null ? "C" : order.protocol(),
-                order.allowedCidrs() == null ? List.of() : order.allowedCidrs(),
-                Limits.orDefaults(order.limits()),
-                Boolean.TRUE.equals(order.platformSite()));
+                request.isolation() == null ? "pooled" : request.isolation(),
+                request.protocol() == null ? "C" : request.protocol(),
+                request.allowedCidrs() == null ? List.of() : request.allowedCidrs(),
+                Limits.orDefaults(request.limits()),
+                Boolean.TRUE.equals(request.platformSite()));
     }
 
     /** Reads the policy from a Namespace. Missing or invalid values fall back to the defaults. */

@@ -3,7 +3,7 @@ package io.siterecovery.tenants.reconciler;
 import io.siterecovery.events.Topics;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
-import io.siterecovery.tenants.core.KafkaPlan;
+import io.siterecovery.tenants.core.KafkaResources;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -51,7 +51,7 @@ final class AgentKafkaResources {
         Optional<Duration> later = Optional.empty();
         for (String site : sites) {
             Optional<Duration> due = credentials.ensureAgents(site);
-            kafka.ensure(KafkaPlan.ofSite(site));
+            kafka.ensure(KafkaResources.ofSite(site));
             later = Stream.concat(later.stream(), due.stream()).min(Comparator.naturalOrder());
         }
         return later;
@@ -61,7 +61,7 @@ final class AgentKafkaResources {
         for (String site : credentials.sites()) {
             if (deployments.isUnused(site) && beingRemoved.add(site)) {
                 try {
-                    kafka.remove(KafkaPlan.agents(site), List.of(), Cause.SITE_UNUSED);
+                    kafka.remove(KafkaResources.agents(site), List.of(), Cause.SITE_UNUSED);
                     kafka.remove(Topics.siteActions(site), List.of(), Cause.SITE_UNUSED);
                     credentials.removeAgents(site);
                 } finally {

@@ -23,9 +23,9 @@ import io.siterecovery.tenants.core.LinstorChecks;
 import io.siterecovery.tenants.core.LinstorChecks.OnQuorum;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.NodeNameCheck;
-import io.siterecovery.tenants.core.Preflight;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.OnboardingPreflight;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.core.StartupTaintCheck;
 import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.core.ZoneProgress;
@@ -53,7 +53,7 @@ public record ClusterChecks(
         AgentHeartbeats agents,
         AddressRules addresses,
         Clock clock,
-        Map<String, Map<Role, String>> observedUids) {
+        Map<String, Map<SiteRole, String>> observedUids) {
 
     private static final String LINSTOR = "linstor";
 
@@ -67,11 +67,11 @@ public record ClusterChecks(
     }
 
     /** Checks both clusters with the kubeconfigs that are in use. */
-    public Map<Role, List<Finding>> preflight(
+    public Map<SiteRole, List<Finding>> preflight(
             String deployment, JsonNode zone, TenantPolicy terms) {
-        Map<Role, List<Finding>> findings = new EnumMap<>(Role.class);
-        Map<Role, Reachable> reachable = new EnumMap<>(Role.class);
-        for (Role role : Role.values()) {
+        Map<SiteRole, List<Finding>> findings = new EnumMap<>(SiteRole.class);
+        Map<SiteRole, Reachable> reachable = new EnumMap<>(SiteRole.class);
+        for (SiteRole role : SiteRole.values()) {
             JsonNode site = zone.path("spec").path(role.value());
             InspectionResult cluster = inspect(deployment, zone, role, terms);
             remember(deployment, role, cluster);
@@ -91,7 +91,7 @@ public record ClusterChecks(
             findings.put(role, found);
         }
         if (storageModel(zone).equals(LINSTOR)) {
-            Map<Role, Linstor> linstor = new EnumMap<>(Role.class);
+            Map<SiteRole, Linstor> linstor = new EnumMap<>(SiteRole.class);
             List<JsonNode> registered = registered(deployment, zone, terms, reachable.values());
             reachable.forEach(
                     (role, cluster) -> linstor.put(role, cluster.linstor().with(registered)));
@@ -108,14 +108,15 @@ public record ClusterChecks(
     List<Finding> ofReplacement(
             String deployment,
             JsonNode zone,
-            Role role,
+            SiteRole role,
             InspectionResult cluster,
             TenantPolicy terms) {
         List<Finding> findings =
                 new ArrayList<>(
-                        Preflight.evaluate(cluster, null, storageModel(zone), clock.instant()));
+                        OnboardingPreflight.evaluate(
+                                cluster, null, storageModel(zone), clock.instant()));
         // The agents get their credential only after the replacement.
-        findings.removeIf(finding -> finding.check() == Preflight.Check.AGENTS);
+        findings.removeIf(finding -> finding.check() == OnboardingPreflight.Check.AGENTS);
         if (storageModel(zone).equals(LINSTOR) && cluster instanceof Reachable candidate) {
             // The survivor's own kubeconfig is refused later, with a better message.
             Linstor other =
@@ -132,7 +133,7 @@ public record ClusterChecks(
     }
 
     private InspectionResult inspect(
-            String deployment, JsonNode zone, Role role, TenantPolicy terms) {
+            String deployment, JsonNode zone, SiteRole role, TenantPolicy terms) {
         String site = zone.path("spec").path(role.value()).path("name").asText();
         return kubeconfig(deployment, role)
                 .map(text -> of(site, text, terms))
@@ -150,7 +151,7 @@ public record ClusterChecks(
     }
 
     private void addLinstorChecks(
-            Map<Role, List<Finding>> findings, Map<Role, Linstor> sites, JsonNode zone) {
+            Map<SiteRole, List<Finding>> findings, Map<SiteRole, Linstor> sites, JsonNode zone) {
         OnQuorum onQuorum =
                 sites.values().stream().allMatch(site -> site.nodes().isEmpty())
                         ? OnQuorum.NOTHING
@@ -168,9 +169,9 @@ public record ClusterChecks(
         return zone.at("/spec/storageModel").asText(LINSTOR);
     }
 
-    private Finding fence(String deployment, JsonNode zone, Role role, TenantPolicy terms) {
+    private Finding fence(String deployment, JsonNode zone, SiteRole role, TenantPolicy terms) {
         String site = zone.path("spec").path(role.value()).path("name").asText();
-        return Preflight.fence(
+        return OnboardingPreflight.fence(
                 kubeconfig(deployment, role)
                         .map(
                                 text ->
@@ -183,7 +184,7 @@ public record ClusterChecks(
                         .orElse(List.of()));
     }
 
-    private Optional<SecretText> kubeconfig(String deployment, Role role) {
+    private Optional<SecretText> kubeconfig(String deployment, SiteRole role) {
         return quorum.secret(Manifests.namespaceOf(deployment), role.kubeconfigSecret())
                 .map(secret -> secret.getOrDefault("kubeconfig", SecretText.of("")));
     }
@@ -194,7 +195,7 @@ public record ClusterChecks(
 
     /** Checks one cluster with a new kubeconfig. */
     public List<Finding> validate(
-            JsonNode zone, Role role, SecretText kubeconfig, TenantPolicy terms) {
+            JsonNode zone, SiteRole role, SecretText kubeconfig, TenantPolicy terms) {
         JsonNode site = zone.path("spec").path(role.value());
         return evaluate(of(site.path("name").asText(), kubeconfig, terms), site, zone);
     }
@@ -216,7 +217,7 @@ public record ClusterChecks(
      */
     List<String> cleanUp(String deployment, JsonNode zone, TenantPolicy terms) {
         List<String> left = new ArrayList<>();
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             String site = zone.path("spec").path(role.value()).path("name").asText();
             kubeconfig(deployment, role)
                     .flatMap(
@@ -245,7 +246,7 @@ public record ClusterChecks(
         return names.contains("*") ? List.of() : List.copyOf(names);
     }
 
-    Map<Role, String> observedSites(String deployment) {
+    Map<SiteRole, String> observedSites(String deployment) {
         return observedUids.getOrDefault(deployment, Map.of());
     }
 
@@ -257,13 +258,13 @@ public record ClusterChecks(
             return new Rejected("an allowed address range is invalid: " + e.getMessage());
         }
         InspectionResult cluster = inspection.of(name, kubeconfig, rules);
-        if (!(cluster instanceof Reachable answered)) {
+        if (!(cluster instanceof Reachable reachable)) {
             return cluster;
         }
-        return !terms.platformSite() && isQuorum(answered)
+        return !terms.platformSite() && isQuorum(reachable)
                 ? new Rejected(
                         "the kubeconfig points to the quorum cluster, which cannot be a site")
-                : answered.with(agents.at(answered.siteId()));
+                : reachable.with(agents.at(reachable.siteId()));
     }
 
     private boolean isQuorum(Reachable cluster) {
@@ -274,17 +275,17 @@ public record ClusterChecks(
                         .otherwise(false));
     }
 
-    private void remember(String deployment, Role role, InspectionResult cluster) {
-        if (cluster instanceof Reachable answered) {
+    private void remember(String deployment, SiteRole role, InspectionResult cluster) {
+        if (cluster instanceof Reachable reachable) {
             observedUids
                     .computeIfAbsent(deployment, none -> new ConcurrentHashMap<>())
-                    .put(role, answered.uid());
+                    .put(role, reachable.uid());
         }
     }
 
     private List<Finding> evaluate(InspectionResult cluster, JsonNode site, JsonNode zone) {
         String expected = site.path("clusterId").asText("");
-        return Preflight.evaluate(
+        return OnboardingPreflight.evaluate(
                 cluster, expected.isEmpty() ? null : expected, storageModel(zone), clock.instant());
     }
 

@@ -15,9 +15,9 @@ import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Passwords;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.KafkaCredential;
-import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
-import io.siterecovery.tenants.core.KafkaPlan.Slot;
+import io.siterecovery.tenants.core.KafkaResources;
+import io.siterecovery.tenants.core.KafkaResources.ClientRole;
+import io.siterecovery.tenants.core.KafkaResources.Slot;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.RetiredUser;
 import java.time.Clock;
@@ -125,9 +125,9 @@ final class Credentials {
         return new Login(
                 "",
                 platformNamespace,
-                KafkaPlan.agents(site) + AGENTS,
-                KafkaPlan.agents(site, Slot.A),
-                KafkaPlan.agents(site, Slot.B),
+                KafkaResources.agents(site) + AGENTS,
+                KafkaResources.agents(site, Slot.A),
+                KafkaResources.agents(site, Slot.B),
                 Duration.ofDays(1));
     }
 
@@ -172,7 +172,7 @@ final class Credentials {
     }
 
     private static Optional<String> siteOf(String secret) {
-        String before = KafkaPlan.agents("");
+        String before = KafkaResources.agents("");
         return secret.startsWith(before) && secret.endsWith(AGENTS)
                 ? Optional.of(secret.substring(before.length(), secret.length() - AGENTS.length()))
                 : Optional.empty();

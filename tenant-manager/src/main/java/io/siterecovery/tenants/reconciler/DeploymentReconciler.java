@@ -12,13 +12,13 @@ import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.DeploymentRequest;
-import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
+import io.siterecovery.tenants.core.KafkaResources;
+import io.siterecovery.tenants.core.KafkaResources.ClientRole;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Preflight;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.OnboardingPreflight;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
 import io.siterecovery.tenants.core.SiteReplacement;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
@@ -69,7 +69,7 @@ public final class DeploymentReconciler {
     private final DeploymentRequests requests;
     private final ClusterChecks checks;
     private final Clock clock;
-    private final ReconcileQueue queue;
+    private final DeploymentQueue queue;
     private final ZoneWrites zones;
     private final Removals removals;
     private final AgentKafkaResources sites;
@@ -118,7 +118,7 @@ public final class DeploymentReconciler {
         this.losses = new KafkaDriftDetector(kafka);
         this.kafkaOutages = new KafkaOutages(deployments, zones);
         this.sites = new AgentKafkaResources(kafka, credentials, deployments);
-        this.queue = new ReconcileQueue(vertx, context, this::reconcile);
+        this.queue = new DeploymentQueue(vertx, context, this::reconcile);
     }
 
     public void start() {
@@ -138,9 +138,9 @@ public final class DeploymentReconciler {
     }
 
     /** Persists a request and enqueues it. */
-    public void accept(DeploymentRequest order, Map<String, String> annotations) {
-        requests.store(order, annotations);
-        queue.add(order.name());
+    public void accept(DeploymentRequest request, Map<String, String> annotations) {
+        requests.store(request, annotations);
+        queue.add(request.name());
     }
 
     /** Cancels a request whose deployment has not been created yet. */
@@ -154,7 +154,7 @@ public final class DeploymentReconciler {
     }
 
     /** Stores a validated kubeconfig. The instance that runs the deployment picks up the change. */
-    public void replaceKubeconfig(String deployment, Role role, SecretText kubeconfig) {
+    public void replaceKubeconfig(String deployment, SiteRole role, SecretText kubeconfig) {
         kubeconfigs.replace(deployment, role, kubeconfig);
     }
 
@@ -177,7 +177,8 @@ public final class DeploymentReconciler {
      * @return as {@link #rotate(String, Party)}
      */
     public Optional<Instant> rotateAgents(String deployment, String site) {
-        return rotate(deployment, KafkaPlan.agents(site), () -> credentials.rotateAgents(site));
+        return rotate(
+                deployment, KafkaResources.agents(site), () -> credentials.rotateAgents(site));
     }
 
     private Optional<Instant> rotate(
@@ -216,15 +217,15 @@ public final class DeploymentReconciler {
             return Optional.of(KafkaDriftDetector.INTERVAL);
         }
         Optional<JsonNode> zone = deployments.zone(deployment);
-        Optional<JsonNode> order = deployments.request(deployment);
+        Optional<JsonNode> request = deployments.request(deployment);
         if (zone.isPresent() && Deployments.isBeingDeleted(zone.get())) {
             established.remove(deployment);
             losses.forget(deployment);
             nextCheck.remove(deployment);
             return removals.remove(deployment, zone.get());
         }
-        if (order.isPresent()) {
-            return order.get()
+        if (request.isPresent()) {
+            return request.get()
                             .path("metadata")
                             .path("annotations")
                             .has(DeploymentRequests.WITHDRAWN)
@@ -248,8 +249,8 @@ public final class DeploymentReconciler {
         if (read.isEmpty()) {
             return Optional.empty();
         }
-        DeploymentRequest order = read.get();
-        Manifests.Manifest namespace = Manifests.namespace(deployment, TenantPolicy.of(order));
+        DeploymentRequest request = read.get();
+        Manifests.Manifest namespace = Manifests.namespace(deployment, TenantPolicy.of(request));
         requests.annotations(deployment)
                 .forEach(namespace.object().withObject("/metadata/annotations")::put);
         Optional<JsonNode> present = quorum.get(ResourceKind.NAMESPACE, "", namespace.name());
@@ -260,16 +261,16 @@ public final class DeploymentReconciler {
             return Optional.of(RETRY_AFTER_REMOVAL);
         }
         quorum.ensure(namespace);
-        Map<Role, String> ids = new EnumMap<>(Role.class);
-        for (Role role : Role.values()) {
-            SecretText kubeconfig = order.clusters().of(role).kubeconfig();
+        Map<SiteRole, String> ids = new EnumMap<>(SiteRole.class);
+        for (SiteRole role : SiteRole.values()) {
+            SecretText kubeconfig = request.clusters().of(role).kubeconfig();
             quorum.ensure(Manifests.kubeconfig(deployment, role, kubeconfig));
-            checks.uid(order.clusters().of(role).name(), kubeconfig, TenantPolicy.of(order))
+            checks.uid(request.clusters().of(role).name(), kubeconfig, TenantPolicy.of(request))
                     .ifPresent(uid -> ids.put(role, uid));
         }
-        ensureResources(deployment, TenantPolicy.of(order), Set.of());
+        ensureResources(deployment, TenantPolicy.of(request), Set.of());
         if (deployments.zone(deployment).isEmpty()) {
-            quorum.create(Manifests.zone(deployment, order.zone(ids)));
+            quorum.create(Manifests.zone(deployment, request.zone(ids)));
         }
         quorum.deleteIfOurs(
                 ResourceKind.SECRET,
@@ -334,12 +335,12 @@ public final class DeploymentReconciler {
     private Optional<Duration> ensureResources(
             String deployment, TenantPolicy terms, Set<String> used) {
         Manifests.namespaceResources(deployment).forEach(quorum::ensure);
-        KafkaPlan plan =
-                KafkaPlan.ofDeployment(deployment, terms.limits(), used)
+        KafkaResources resources =
+                KafkaResources.ofDeployment(deployment, terms.limits(), used)
                         .withActions(
                                 deployment,
                                 terms.isolation().equals("dedicated") ? used : Set.of());
-        kafka.ensure(plan);
+        kafka.ensure(resources);
         Optional<Duration> later = sites.ensure(used);
         for (ClientRole party : ClientRole.values()) {
             Optional<Duration> nextCheck = credentials.ensure(deployment, party);
@@ -347,17 +348,18 @@ public final class DeploymentReconciler {
                     Stream.concat(later.stream(), nextCheck.stream())
                             .min(Comparator.naturalOrder());
         }
-        Set<String> names = new HashSet<>(plan.names());
-        used.forEach(site -> names.addAll(KafkaPlan.ofSite(site).names()));
+        Set<String> names = new HashSet<>(resources.names());
+        used.forEach(site -> names.addAll(KafkaResources.ofSite(site).names()));
         for (Credentials.InUse user : credentials.inUse(deployment, used)) {
             if (user.ours()) {
-                names.add(KafkaPlan.userNamed(user.name()));
+                names.add(KafkaResources.userNamed(user.name()));
             } else if (user.usable()) {
-                kafka.ensure(plan.aclsFor(user.first(), user.name()));
+                kafka.ensure(resources.aclsFor(user.first(), user.name()));
                 used.forEach(
                         site ->
                                 kafka.ensure(
-                                        KafkaPlan.ofSite(site).aclsFor(user.first(), user.name())));
+                                        KafkaResources.ofSite(site)
+                                                .aclsFor(user.first(), user.name())));
             }
         }
         losses.created(deployment, Set.copyOf(names));
@@ -398,11 +400,11 @@ public final class DeploymentReconciler {
                 (one, other) -> one.isBefore(other) ? one : other);
     }
 
-    private static String passedMessage(Map<Role, List<Finding>> findings) {
+    private static String passedMessage(Map<SiteRole, List<Finding>> findings) {
         long warnings =
                 findings.values().stream()
                         .flatMap(List::stream)
-                        .filter(one -> one.outcome() != Preflight.Outcome.OK)
+                        .filter(one -> one.outcome() != OnboardingPreflight.Outcome.OK)
                         .count();
         return warnings == 0
                 ? "both clusters passed all checks"
@@ -412,8 +414,8 @@ public final class DeploymentReconciler {
     /** Runs the preflight and reports its result in the zone; returns whether it passed. */
     private boolean check(
             String deployment, JsonNode zone, TenantPolicy terms, Optional<String> refusal) {
-        Map<Role, List<Finding>> findings = checks.preflight(deployment, zone, terms);
-        Map<Role, String> reached = checks.observedSites(deployment);
+        Map<SiteRole, List<Finding>> findings = checks.preflight(deployment, zone, terms);
+        Map<SiteRole, String> reached = checks.observedSites(deployment);
         zones.recordSites(zone, reached);
         deployments
                 .namespace(deployment)
@@ -425,18 +427,19 @@ public final class DeploymentReconciler {
                                                 namespace,
                                                 SiteReplacement.verified(zone, reached)));
         boolean passed =
-                refusal.isEmpty() && findings.values().stream().allMatch(Preflight::passed);
-        if (findings.values().stream().allMatch(Preflight::passed)) {
+                refusal.isEmpty()
+                        && findings.values().stream().allMatch(OnboardingPreflight::passed);
+        if (findings.values().stream().allMatch(OnboardingPreflight::passed)) {
             kubeconfigs.passed(deployment);
         }
         List<String> faults = new ArrayList<>(refusal.stream().toList());
         findings.forEach(
                 (role, found) -> {
-                    if (!Preflight.passed(found)) {
+                    if (!OnboardingPreflight.passed(found)) {
                         faults.add(
                                 zone.path("spec").path(role.value()).path("name").asText()
                                         + ": "
-                                        + Preflight.summary(found));
+                                        + OnboardingPreflight.summary(found));
                     }
                 });
         // The control plane renews the status more often than a slow preflight finishes.

@@ -31,20 +31,22 @@ final class DeploymentRequests {
         this.deployments = deployments;
     }
 
-    void store(DeploymentRequest order, Map<String, String> annotations) {
+    void store(DeploymentRequest request, Map<String, String> annotations) {
         Manifests.Manifest secret =
                 Manifests.secret(
                         deployments.platformNamespace(),
-                        Deployments.requestSecretName(order.name()),
-                        Map.of("order", order.text()));
-        secret.object().withObject("/metadata/labels").put(Deployments.ORDER_LABEL, order.name());
+                        Deployments.requestSecretName(request.name()),
+                        Map.of("order", request.text()));
+        secret.object()
+                .withObject("/metadata/labels")
+                .put(Deployments.REQUEST_LABEL, request.name());
         ObjectNode marks = secret.object().withObject("/metadata/annotations");
         annotations.forEach(marks::put);
         if (!quorum.create(secret)) {
             throw new KubernetesFailure(
                     Reason.ALREADY_EXISTS, 409, "the deployment is already being created");
         }
-        deployments.cacheRequest(order.name(), secret.object());
+        deployments.cacheRequest(request.name(), secret.object());
     }
 
     /** Cancels a request whose deployment has not been created yet. */
@@ -80,10 +82,10 @@ final class DeploymentRequests {
                 .orElse(Map.of());
     }
 
-    private static DeploymentRequest read(String order) {
+    private static DeploymentRequest read(String request) {
         try {
             return ResourceJson.read(
-                    "order", ResourceJson.mapper().readTree(order), DeploymentRequest.class);
+                    "order", ResourceJson.mapper().readTree(request), DeploymentRequest.class);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot parse the stored deployment request");
         }

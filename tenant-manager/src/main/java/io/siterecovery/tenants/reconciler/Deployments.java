@@ -12,7 +12,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Watch;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteRole;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -38,7 +38,7 @@ public final class Deployments {
     private static final Logger LOG = LoggerFactory.getLogger(Deployments.class);
 
     /** Labels the Secret that stores a request. */
-    static final String ORDER_LABEL = ApiGroups.PREFIX + "order";
+    static final String REQUEST_LABEL = ApiGroups.PREFIX + "order";
 
     private static final int SITE_ID_LENGTH = 12;
     private static final String PREFIX = "dr-";
@@ -93,14 +93,14 @@ public final class Deployments {
                 quorum.follow(
                         ResourceKind.SECRET,
                         platformNamespace,
-                        Selector.labels(ORDER_LABEL),
+                        Selector.labels(REQUEST_LABEL),
                         new Store(requests, changed) {
                             @Override
                             Optional<String> deployment(JsonNode object) {
                                 return Optional.of(
                                         object.path("metadata")
                                                 .path("labels")
-                                                .path(ORDER_LABEL)
+                                                .path(REQUEST_LABEL)
                                                 .asText());
                             }
                         }));
@@ -157,14 +157,14 @@ public final class Deployments {
     /** Ids of the physical clusters that a deployment's zone names. */
     static Set<String> sites(JsonNode zone) {
         Set<String> sites = new TreeSet<>();
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             siteOf(zone, role).ifPresent(sites::add);
         }
         return sites;
     }
 
     /** Id of one of a deployment's physical clusters, if its zone names it. */
-    public static Optional<String> siteOf(JsonNode zone, Role role) {
+    public static Optional<String> siteOf(JsonNode zone, SiteRole role) {
         return siteOf(zone.path("spec").path(role.value()).path("clusterId").asText(""));
     }
 
@@ -181,7 +181,7 @@ public final class Deployments {
     boolean isUnused(String site) {
         return allZones()
                 .map(Deployments::sites)
-                .noneMatch(used -> used.size() < Role.values().length || used.contains(site));
+                .noneMatch(used -> used.size() < SiteRole.values().length || used.contains(site));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.siterecovery.tenants.reconciler;
 
 import io.siterecovery.tenants.adapter.KafkaAccess;
-import io.siterecovery.tenants.core.KafkaPlan;
+import io.siterecovery.tenants.core.KafkaResources;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +46,7 @@ final class KafkaDriftDetector {
      * missing.
      */
     List<String> detect() {
-        kafka.ensure(KafkaPlan.ofPlatform());
+        kafka.ensure(KafkaResources.ofPlatform());
         Map<String, Set<String>> expected = Map.copyOf(created);
         Set<String> all = new HashSet<>();
         expected.values().forEach(all::addAll);

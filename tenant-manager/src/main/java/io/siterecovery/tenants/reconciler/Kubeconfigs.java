@@ -11,7 +11,7 @@ import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Watch;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class Kubeconfigs {
      * @param changed called with the deployment whose kubeconfig was written
      */
     void follow(Consumer<String> changed) {
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             Selector named = Selector.named(role.kubeconfigSecret()).metadata();
             watches.add(
                     quorum.cluster()
@@ -68,13 +68,13 @@ final class Kubeconfigs {
     /** Drops the state of a removed deployment. */
     void forget(String deployment) {
         unverified.remove(deployment);
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             versions.remove(Manifests.namespaceOf(deployment) + "/" + role.kubeconfigSecret());
         }
     }
 
     /** Stores a validated kubeconfig. The instance that runs the deployment picks up the change. */
-    void replace(String deployment, Role role, SecretText kubeconfig) {
+    void replace(String deployment, SiteRole role, SecretText kubeconfig) {
         write(deployment, role, Map.of(KUBECONFIG, kubeconfig, LAST_GOOD, kubeconfig));
     }
 
@@ -82,13 +82,13 @@ final class Kubeconfigs {
      * Stores the kubeconfig of a replacement cluster. Until the replacement is committed, the
      * control plane falls back to the last good one.
      */
-    void stage(String deployment, Role role, SecretText kubeconfig) {
+    void stage(String deployment, SiteRole role, SecretText kubeconfig) {
         SecretText lastGood = stored(deployment, role).stream().findFirst().orElse(kubeconfig);
         write(deployment, role, Map.of(KUBECONFIG, kubeconfig, LAST_GOOD, lastGood));
     }
 
     /** The kubeconfigs that the control plane may use for a site, the last good one first. */
-    List<SecretText> stored(String deployment, Role role) {
+    List<SecretText> stored(String deployment, SiteRole role) {
         Map<String, SecretText> secret =
                 quorum.secret(Manifests.namespaceOf(deployment), role.kubeconfigSecret())
                         .orElse(Map.of());
@@ -101,7 +101,7 @@ final class Kubeconfigs {
     /** Records that both kubeconfigs have passed the preflight. */
     void passed(String deployment) {
         unverified.remove(deployment);
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             Map<String, SecretText> secret =
                     quorum.secret(Manifests.namespaceOf(deployment), role.kubeconfigSecret())
                             .orElse(Map.of());
@@ -111,7 +111,7 @@ final class Kubeconfigs {
         }
     }
 
-    private void write(String deployment, Role role, Map<String, SecretText> values) {
+    private void write(String deployment, SiteRole role, Map<String, SecretText> values) {
         ObjectNode secret = KubernetesJson.mapper().createObjectNode();
         ObjectNode data = secret.putObject("data");
         values.forEach((key, value) -> data.put(key, Manifests.encoded(value)));

@@ -15,8 +15,8 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
-import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
+import io.siterecovery.tenants.core.KafkaResources;
+import io.siterecovery.tenants.core.KafkaResources.ClientRole;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Removal;
 import io.siterecovery.tenants.core.TenantPolicy;
@@ -181,7 +181,7 @@ record Removals(
             quorum.merge(ResourceKind.NAMESPACE, "", namespace, unassigned);
         }
         kafka.remove(
-                KafkaPlan.prefix(deployment),
+                KafkaResources.prefix(deployment),
                 List.of(Topics.dedicatedInstances(deployment)),
                 Cause.DEPLOYMENT_REMOVED);
         for (ClientRole party : ClientRole.values()) {

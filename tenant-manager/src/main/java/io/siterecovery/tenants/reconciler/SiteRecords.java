@@ -8,7 +8,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteRole;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ record SiteRecords(Quorum quorum) {
     }
 
     /** Records the clusters of the roles that have none yet. */
-    void identify(String deployment, JsonNode cachedNamespace, Map<Role, String> clusters) {
+    void identify(String deployment, JsonNode cachedNamespace, Map<SiteRole, String> clusters) {
         if (completed(cachedNamespace, clusters).isPresent()) {
             JsonNode namespace = namespace(deployment);
             completed(namespace, clusters).ifPresent(next -> write(namespace, next));
@@ -35,9 +35,9 @@ record SiteRecords(Quorum quorum) {
     }
 
     private static Optional<ReplacedSites> completed(
-            JsonNode namespace, Map<Role, String> clusters) {
+            JsonNode namespace, Map<SiteRole, String> clusters) {
         ReplacedSites next = in(namespace);
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             next = next.identified(role.value(), clusters.getOrDefault(role, ""));
         }
         return next.equals(in(namespace)) ? Optional.empty() : Optional.of(next);

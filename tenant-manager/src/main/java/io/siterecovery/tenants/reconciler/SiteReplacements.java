@@ -13,11 +13,11 @@ import io.siterecovery.tenants.core.InspectionResult;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.Manifests;
-import io.siterecovery.tenants.core.Preflight;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.OnboardingPreflight;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
 import io.siterecovery.tenants.core.SiteReplacement;
 import io.siterecovery.tenants.core.SiteReplacement.Decision;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.core.TenantPolicy;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +44,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
      */
     public record Request(
             String deployment,
-            Role role,
+            SiteRole role,
             SecretText kubeconfig,
             Set<String> abandoned,
             boolean dryRun) {}
@@ -78,15 +78,16 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
     }
 
     private Decision decide(Request request, JsonNode zone, JsonNode namespace) {
-        Role role = request.role();
+        SiteRole role = request.role();
         TenantPolicy terms = DeploymentReconciler.policyOf(namespace);
         String site = zone.path("spec").path(role.value()).path("name").asText();
         InspectionResult cluster = checks.of(site, request.kubeconfig(), terms);
         List<Finding> findings =
                 checks.ofReplacement(request.deployment(), zone, role, cluster, terms);
-        if (!(cluster instanceof Reachable candidate) || !Preflight.passed(findings)) {
+        if (!(cluster instanceof Reachable candidate) || !OnboardingPreflight.passed(findings)) {
             return new Decision.Unsuitable(
-                    "the new cluster failed preflight checks: " + Preflight.summary(findings));
+                    "the new cluster failed preflight checks: "
+                            + OnboardingPreflight.summary(findings));
         }
         ReplacedSites replaced = SiteRecords.in(namespace);
         Decision decision =
@@ -119,7 +120,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
         Instant since = checks.clock().instant().minus(REPORTING_WITHIN);
         return Deployments.siteOf(clusterId).stream()
                 .flatMap(site -> checks.agents().at(site).stream())
-                .filter(agent -> agent.lastBeat().isAfter(since))
+                .filter(agent -> agent.lastHeartbeat().isAfter(since))
                 .map(Agent::node)
                 .toList();
     }

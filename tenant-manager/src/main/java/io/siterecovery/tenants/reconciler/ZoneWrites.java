@@ -16,7 +16,7 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.tenants.adapter.Quorum;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteRole;
 import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
 import java.time.Clock;
@@ -63,11 +63,11 @@ record ZoneWrites(Quorum quorum, Clock clock) {
      * Records the cluster UIDs in the zone, so that a kubeconfig that points to a different cluster
      * is rejected from then on.
      *
-     * @param seen UIDs of kube-system
+     * @param observed UIDs of kube-system
      */
-    void recordSites(JsonNode zone, Map<Role, String> seen) {
+    void recordSites(JsonNode zone, Map<SiteRole, String> observed) {
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
-        seen.forEach(
+        observed.forEach(
                 (role, uid) -> {
                     if (zone.path("spec").path(role.value()).path("clusterId").isMissingNode()) {
                         patch.withObject("/spec/" + role.value()).put("clusterId", uid);
@@ -81,7 +81,7 @@ record ZoneWrites(Quorum quorum, Clock clock) {
     /** Corrects a zone that does not name the recorded clusters. */
     void pinSites(JsonNode zone, ReplacedSites replaced) {
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
-        for (Role role : Role.values()) {
+        for (SiteRole role : SiteRole.values()) {
             String site = "/spec/" + role.value();
             replaced.override(role.value(), zone.at(site + "/clusterId").asText(""))
                     .ifPresent(id -> patch.withObject(site).put("clusterId", id));

@@ -19,7 +19,7 @@ class AgentHeartbeatsTest {
 
     /** A TimeoutException is no RuntimeException, although awaiting a future can throw it. */
     @Test
-    void a_topic_that_is_not_read_in_time_has_told_nothing() {
+    void a_topic_that_is_not_read_in_time_yields_no_heartbeats() {
         Subscription late = new Reading(Future.failedFuture(new TimeoutException("late")));
         assertThat(new AgentHeartbeats((topic, tenant, handler) -> late).at("a-site")).isEmpty();
     }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Kubeconfig.Credential;
 import io.siterecovery.tenants.core.CredentialLifetime;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
-import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
+import io.siterecovery.tenants.core.SiteRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -19,7 +19,7 @@ class CredentialReaderTest {
     private static final Instant NOW = Instant.parse("2026-12-22T12:00:00Z");
 
     @Test
-    void a_credential_tells_its_age_and_its_end() {
+    void a_credential_has_an_age_and_an_expiry() {
         assertThat(finding(Duration.ofDays(100)))
                 .extracting(Finding::outcome, Finding::message)
                 .containsExactly(Outcome.OK, "issued on 2026-12-01, expires on 2027-04-01");
@@ -45,7 +45,7 @@ class CredentialReaderTest {
             CredentialLifetime life =
                     CredentialReader.lifetime(new Credential.Token(SecretText.of(token)));
             assertThat(life).as(token).isEqualTo(CredentialLifetime.UNKNOWN);
-            assertThat(life.finding(Role.DR, NOW).message()).isEqualTo("no known expiry");
+            assertThat(life.finding(SiteRole.DR, NOW).message()).isEqualTo("no known expiry");
         }
         Credential broken = new Credential.ClientCertificate("no certificate", SecretText.of(""));
         assertThat(CredentialReader.lifetime(broken)).isEqualTo(CredentialLifetime.UNKNOWN);
@@ -56,7 +56,7 @@ class CredentialReaderTest {
         long end = NOW.plus(left).getEpochSecond();
         String token = jwt("{\"iat\": " + issued + ", \"exp\": " + end + "}");
         return CredentialReader.lifetime(new Credential.Token(SecretText.of(token)))
-                .finding(Role.DR, NOW);
+                .finding(SiteRole.DR, NOW);
     }
 
     private static String jwt(String claims) {

@@ -62,7 +62,7 @@ class CallersTest {
 
     private Future<JsonNode> answer(String path, ObjectNode question) {
         asked.add(question);
-        String answer =
+        String response =
                 path.endsWith("tokenreviews")
                         ? """
                         {"status": {"authenticated": true, "audiences": ["%s"], "user":
@@ -74,7 +74,7 @@ class CallersTest {
                         {"status": {"allowed": true}}\
                         """;
         try {
-            return Future.succeededFuture(KubernetesJson.mapper().readTree(answer));
+            return Future.succeededFuture(KubernetesJson.mapper().readTree(response));
         } catch (JsonProcessingException e) {
             return Future.failedFuture(e);
         }

@@ -11,7 +11,7 @@ import org.yaml.snakeyaml.Yaml;
 class ContractTest {
 
     @Test
-    void the_contract_has_the_answer_429_for_each_operation() {
+    void the_contract_has_the_response_429_for_each_operation() {
         Map<String, Object> document = new Yaml().load(Contract.text(Contract.OPENAPI));
         JsonObject paths = new JsonObject(document).getJsonObject("paths");
         int operations = 0;

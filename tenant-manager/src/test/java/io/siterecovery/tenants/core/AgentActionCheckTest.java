@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.Preflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ class AgentActionCheckTest {
     @CsvSource({"DISABLED, n2 has them disabled", "NO_ACCESS, n2 cannot read", ", n2 is too old"})
     void warns_with_the_cause(@Nullable ActionSupport support, String cause) {
         Finding finding = AgentActionCheck.of(List.of(ABLE, agent("n2", support))).orElseThrow();
-        assertThat(finding.outcome()).isEqualTo(Preflight.Outcome.WARNING);
+        assertThat(finding.outcome()).isEqualTo(OnboardingPreflight.Outcome.WARNING);
         assertThat(finding.message()).startsWith("1 of 2 node agents").contains(cause);
     }
 

@@ -20,7 +20,7 @@ class DeploymentTest {
     private static final String MARKER = "marker-of-a-secret";
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
-    private final DeploymentRequest order =
+    private final DeploymentRequest request =
             ResourceJson.read(
                     "",
                     json(
@@ -35,17 +35,17 @@ class DeploymentTest {
 
     @Test
     void a_deployment_request_never_displays_its_credentials() {
-        assertThat(order.toString()).doesNotContain(MARKER);
+        assertThat(request.toString()).doesNotContain(MARKER);
         assertThat(
                         DeploymentView.of(
                                         "prod",
                                         Optional.empty(),
-                                        Optional.of(order),
-                                        TenantPolicy.of(order))
+                                        Optional.of(request),
+                                        TenantPolicy.of(request))
                                 .toString())
                 .doesNotContain(MARKER)
                 .contains("Provisioning", "east", "west");
-        assertThat(ResourceJson.write(order.zone(Map.of())).toString()).doesNotContain(MARKER);
+        assertThat(ResourceJson.write(request.zone(Map.of())).toString()).doesNotContain(MARKER);
     }
 
     @Test
@@ -56,19 +56,19 @@ class DeploymentTest {
                         {"status": {"limits": [{"name": "groups", "used": 2, "limit": 3}]}}""");
         JsonNode view =
                 DeploymentView.of(
-                        "prod", Optional.of(zone), Optional.empty(), TenantPolicy.of(order));
+                        "prod", Optional.of(zone), Optional.empty(), TenantPolicy.of(request));
         assertThat(view.at("/limits/groups").asInt()).isEqualTo(3);
         assertThat(view.at("/use").toString()).isEqualTo("{\"groups\":2}");
     }
 
     @Test
     void the_tenant_policy_is_read_back_from_the_namespace() {
-        JsonNode namespace = Manifests.namespace("prod", TenantPolicy.of(order)).object();
+        JsonNode namespace = Manifests.namespace("prod", TenantPolicy.of(request)).object();
         TenantPolicy read =
                 TenantPolicy.read(
                         texts(namespace.at("/metadata/labels")),
                         texts(namespace.at("/metadata/annotations")));
-        assertThat(read).isEqualTo(TenantPolicy.of(order));
+        assertThat(read).isEqualTo(TenantPolicy.of(request));
         assertThat(read.limits().virtualMachines()).isEqualTo(Limits.VIRTUAL_MACHINES);
     }
 
@@ -80,7 +80,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_group_that_is_elsewhere_and_an_operation_that_runs_stand_in_the_way_of_a_removal() {
+    void a_failed_over_group_and_a_running_operation_block_a_removal() {
         assertThat(
                         Removal.blockers(
                                 List.of(
@@ -180,7 +180,7 @@ class DeploymentTest {
     }
 
     @Test
-    void one_that_was_active_stays_so() {
+    void an_active_deployment_stays_active() {
         ProtectionZoneStatus active =
                 new ProtectionZoneStatus(1L, "Active", null, null, null, null);
         assertThat(ZoneProgress.phase(active, false)).isEqualTo("Active");

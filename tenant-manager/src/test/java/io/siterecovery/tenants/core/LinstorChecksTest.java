@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.LinstorChecks.OnQuorum;
-import io.siterecovery.tenants.core.Preflight.Check;
-import io.siterecovery.tenants.core.Preflight.Finding;
-import io.siterecovery.tenants.core.Preflight.Outcome;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Finding;
+import io.siterecovery.tenants.core.OnboardingPreflight.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,7 +175,7 @@ class LinstorChecksTest {
     @CsvSource({"storage, OK", "DRBD STORAGE, WARNING"})
     void only_a_class_with_drbd_needs_remote_access(String layers, Outcome outcome) {
         primary.storageClass("allowRemoteVolumeAccess: 'false', layerList: " + layers);
-        assertThat(LinstorChecks.components(primary.seen()).outcome()).isEqualTo(outcome);
+        assertThat(LinstorChecks.components(primary.observed()).outcome()).isEqualTo(outcome);
     }
 
     @ParameterizedTest
@@ -192,7 +192,7 @@ class LinstorChecksTest {
     @Test
     void a_replicated_class_with_the_defaults_of_a_lan_is_a_warning() {
         primary.storageClass("property.linstor.csi.linbit.com/DrbdOptions/Net/ping-timeout: '30'");
-        Finding finding = LinstorChecks.components(primary.seen());
+        Finding finding = LinstorChecks.components(primary.observed());
         assertThat(finding.outcome()).isEqualTo(Outcome.WARNING);
         assertThat(finding.message())
                 .contains("class0 does not set DrbdOptions/PeerDevice/c-min-rate. ");
@@ -307,7 +307,7 @@ class LinstorChecksTest {
     }
 
     private List<Finding> findings(boolean active) {
-        return LinstorChecks.evaluate(primary.seen(), dr.seen(), quorum, active);
+        return LinstorChecks.evaluate(primary.observed(), dr.observed(), quorum, active);
     }
 
     /** Returns the message of a finding that must have this outcome. */
@@ -386,7 +386,7 @@ class LinstorChecksTest {
             return this;
         }
 
-        Linstor seen() {
+        Linstor observed() {
             return new Linstor(
                             List.of(),
                             affinityControllers,

@@ -31,7 +31,7 @@ class SiteReplacementTest {
     private final ObjectNode zone = ResourceJson.mapper().createObjectNode();
     private final List<JsonNode> ownerships = new ArrayList<>();
     private final ObjectNode web = ownership("web");
-    private Role role = Role.PRIMARY;
+    private SiteRole role = SiteRole.PRIMARY;
     private ReplacedSites replaced = ReplacedSites.NONE;
     private String candidate = NEW;
     private Set<String> reachable = Set.of();
@@ -68,16 +68,16 @@ class SiteReplacementTest {
 
     @Test
     void a_cluster_is_recorded_once_it_was_reached_or_the_deployment_is_active() {
-        Map<Role, String> reached = Map.of(Role.PRIMARY, NEW, Role.DR, WEST);
-        assertThat(SiteReplacement.verified(zone, reached)).isEqualTo(Map.of(Role.DR, WEST));
+        Map<SiteRole, String> reached = Map.of(SiteRole.PRIMARY, NEW, SiteRole.DR, WEST);
+        assertThat(SiteReplacement.verified(zone, reached)).isEqualTo(Map.of(SiteRole.DR, WEST));
         zone.withObject("/status").put("phase", "Active");
         assertThat(SiteReplacement.verified(zone, reached))
-                .isEqualTo(Map.of(Role.PRIMARY, OLD, Role.DR, WEST));
+                .isEqualTo(Map.of(SiteRole.PRIMARY, OLD, SiteRole.DR, WEST));
     }
 
     @Test
     void retires_the_lost_dr_site() {
-        role = Role.DR;
+        role = SiteRole.DR;
         web.withObject("/holder").put("at", "east");
 
         assertThat(decide())
@@ -167,7 +167,7 @@ class SiteReplacementTest {
 
         replaced = REPLACED;
         assertThat(unsuitable()).contains("has retired");
-        role = Role.DR;
+        role = SiteRole.DR;
         assertThat(unsuitable()).contains("has retired");
     }
 

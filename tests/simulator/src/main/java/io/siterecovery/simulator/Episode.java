@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 /** Runs one operation with no other faults, interrupted at one write at most. */
 final class Episode {
 
-    private static final Author PERSON = Author.person("user");
+    private static final Author USER = Author.ofUser("user");
     private static final long SECOND = EventQueue.SECOND;
     private static final long TIMEOUT = 900 * SECOND;
     private static final long QUIET = 15 * SECOND;
@@ -49,10 +49,10 @@ final class Episode {
     private boolean whenGranted;
     private long steps;
 
-    Episode(Operation operation, int at, Mode how, Successor who, boolean tell) {
+    Episode(Operation operation, int at, Mode how, Successor who, boolean traced) {
         this.operation = operation;
         RandomSource random = new RandomSource(SEED);
-        trace = new RunTrace(events, tell);
+        trace = new RunTrace(events, traced);
         world = new World(layout, events, random.fork(), trace);
         oracle = new Oracle(world, events, trace);
         interruption = new Interruption(events, at, how, who);
@@ -80,44 +80,44 @@ final class Episode {
         switch (operation) {
             case PLANNED -> {
                 begin();
-                order(World.QUORUM, "first", World.WEST, false);
+                request(World.QUORUM, "first", World.WEST, false);
             }
             case FAILBACK -> {
-                order(World.QUORUM, "first", World.WEST, false);
+                request(World.QUORUM, "first", World.WEST, false);
                 settle();
                 begin();
-                order(World.QUORUM, "second", World.EAST, false);
+                request(World.QUORUM, "second", World.EAST, false);
             }
             case CANCELLED -> {
                 whenClosed = true;
                 begin();
-                order(World.QUORUM, "first", World.WEST, false);
+                request(World.QUORUM, "first", World.WEST, false);
             }
             case UNDONE -> {
                 whenClosed = true;
                 begin();
-                order(World.QUORUM, "first", World.WEST, false);
+                request(World.QUORUM, "first", World.WEST, false);
             }
             case RETRIED -> {
                 whenGranted = true;
-                order(World.QUORUM, "first", World.WEST, false);
+                request(World.QUORUM, "first", World.WEST, false);
                 settle();
                 begin();
-                order(World.QUORUM, "second", World.WEST, false);
+                request(World.QUORUM, "second", World.WEST, false);
                 events.after(12 * SECOND, () -> power(true));
             }
             case DRY_RUN -> {
                 begin();
-                order(World.QUORUM, "first", World.WEST, true);
+                request(World.QUORUM, "first", World.WEST, true);
             }
             case REQUESTED -> {
                 begin();
-                order(World.EAST, "first", World.WEST, false);
+                request(World.EAST, "first", World.WEST, false);
             }
             case REQUEST_DELETED -> {
                 whenClosed = true;
                 begin();
-                order(World.EAST, "first", World.WEST, false);
+                request(World.EAST, "first", World.WEST, false);
             }
         }
         settle();
@@ -178,12 +178,12 @@ final class Episode {
         world.hosts().power(layout.nodes(World.WEST).getFirst(), on);
     }
 
-    private void order(String cluster, String name, String target, boolean dryRun) {
+    private void request(String cluster, String name, String target, boolean dryRun) {
         String namespace =
                 cluster.equals(World.QUORUM) ? "dr-" + group.deployment() : group.namespace();
         world.at(cluster)
                 .create(
-                        PERSON,
+                        USER,
                         ResourceKind.FAILOVER,
                         Objects.failover(namespace, name, group, target, dryRun));
     }
@@ -191,13 +191,13 @@ final class Episode {
     private void cancel(String name) {
         ObjectKey key = new ObjectKey(ResourceKind.FAILOVER, "dr-" + group.deployment(), name);
         world.at(World.QUORUM)
-                .update(PERSON, key, t -> ((ObjectNode) t.get("spec")).put("cancel", true));
+                .update(USER, key, t -> ((ObjectNode) t.get("spec")).put("cancel", true));
     }
 
     private void deleteRequest() {
         world.at(World.EAST)
                 .delete(
-                        PERSON,
+                        USER,
                         new ObjectKey(ResourceKind.FAILOVER, group.namespace(), "first"),
                         null);
     }

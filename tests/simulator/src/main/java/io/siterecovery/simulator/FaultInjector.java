@@ -70,8 +70,8 @@ final class FaultInjector implements WriteInterceptor {
     }
 
     /** Sets a listener for the loss of a site. */
-    void whenSiteIsLost(Consumer<String> told) {
-        siteLost = told;
+    void whenSiteIsLost(Consumer<String> listener) {
+        siteLost = listener;
     }
 
     void begin(ControlPlane processes) {
@@ -119,11 +119,11 @@ final class FaultInjector implements WriteInterceptor {
         every(FaultKind.STANDALONE, 40, this::standAlone);
     }
 
-    double watchTrouble() {
+    double watchFaultRate() {
         return !over && has(FaultKind.WATCHES) ? 0.05 : 0;
     }
 
-    double topicTrouble() {
+    double topicFaultRate() {
         return !over && has(FaultKind.TOPICS) ? 0.05 : 0;
     }
 

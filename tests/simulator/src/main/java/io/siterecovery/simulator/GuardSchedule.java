@@ -63,10 +63,10 @@ final class GuardSchedule extends ScheduledActions {
     private @Nullable Violation first;
     private long requests;
 
-    static Outcome run(long seed, Bugs bugs, boolean tell) {
+    static Outcome run(long seed, Bugs bugs, boolean traced) {
         EventQueue events = new EventQueue();
         RandomSource random = new RandomSource(seed);
-        RunTrace trace = new RunTrace(events, tell);
+        RunTrace trace = new RunTrace(events, traced);
         Layout layout =
                 Layout.of(1)
                         .wide(World.EAST, random.between(1, 2))

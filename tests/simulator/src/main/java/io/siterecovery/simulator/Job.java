@@ -103,17 +103,17 @@ sealed interface Job {
                                             .formatted(outcome.violation(), again.violation())));
         }
 
-        private Outcome run(boolean tell) {
+        private Outcome run(boolean traced) {
             if (faults.contains(FaultKind.PROTECTIONS)) {
                 try {
-                    return ProtectionSchedule.seeded(seed, faults, tell);
+                    return ProtectionSchedule.seeded(seed, faults, traced);
                 } catch (RuntimeException e) {
                     return new Outcome(seed, thrown(e).violation(), 0, 0, Map.of(), List.of());
                 }
             }
             return faults.contains(FaultKind.REQUESTS)
-                    ? GuardSchedule.run(seed, Mutants.bugs(mutant), tell)
-                    : new Schedule(seed, faults, Mutants.bugs(mutant), tell).run();
+                    ? GuardSchedule.run(seed, Mutants.bugs(mutant), traced)
+                    : new Schedule(seed, faults, Mutants.bugs(mutant), traced).run();
         }
     }
 

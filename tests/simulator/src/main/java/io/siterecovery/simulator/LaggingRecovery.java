@@ -50,7 +50,7 @@ final class LaggingRecovery implements WriteInterceptor {
         FACTS
     }
 
-    private static final Author USER = Author.person("user");
+    private static final Author USER = Author.ofUser("user");
     private static final long SECOND = EventQueue.SECOND;
     private static final long DELAY = 150 * SECOND;
     private static final long DURATION = 200 * SECOND;
@@ -199,8 +199,8 @@ final class LaggingRecovery implements WriteInterceptor {
 
     private final class Counting implements Bugs {
         @Override
-        public Decisions decisions(Decisions sound) {
-            return new AlteredDecisions(sound) {
+        public Decisions decisions(Decisions original) {
+            return new AlteredDecisions(original) {
                 @Override
                 public GroupDecision group(GroupObservation observed) {
                     work++;

@@ -79,7 +79,7 @@ final class NewGroups implements WriteInterceptor {
         for (Group group : layout.groups()) {
             ObjectKey key =
                     new ObjectKey(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
-            world.at(World.EAST).delete(Author.person("owner"), key, null);
+            world.at(World.EAST).delete(Author.ofUser("owner"), key, null);
         }
         control.start();
         until(20 * SECOND);
@@ -131,13 +131,13 @@ final class NewGroups implements WriteInterceptor {
         }
 
         @Override
-        public TenantExecutor turns(TenantExecutor sound) {
-            return task.isZero() ? sound : new SlowProcessor(sound, task);
+        public TenantExecutor turns(TenantExecutor original) {
+            return task.isZero() ? original : new SlowProcessor(original, task);
         }
 
         @Override
-        public Decisions decisions(Decisions sound) {
-            return new AlteredDecisions(sound) {
+        public Decisions decisions(Decisions original) {
+            return new AlteredDecisions(original) {
                 @Override
                 public GroupDecision group(GroupObservation observed) {
                     count(DECISIONS);

@@ -32,7 +32,7 @@ final class Operators extends ScheduledActions {
     private static final int MAX_REPROTECTIONS = 30;
 
     private final Map<Group, Integer> reprotections = new HashMap<>();
-    private int orders;
+    private int requests;
 
     Operators(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
         super(events, random, trace, world, until);
@@ -40,7 +40,7 @@ final class Operators extends ScheduledActions {
 
     /** Requests the first failover of the schedule. */
     void firstRequest() {
-        order(anyGroup(), World.WEST);
+        request(anyGroup(), World.WEST);
     }
 
     void moreRequests() {
@@ -48,7 +48,7 @@ final class Operators extends ScheduledActions {
                 15,
                 () -> {
                     switch (random.between(0, 11)) {
-                        case 0, 1, 2, 3, 4 -> order(anyGroup(), anySite());
+                        case 0, 1, 2, 3, 4 -> request(anyGroup(), anySite());
                         case 5, 6 -> cancelOne();
                         case 7 -> deleteFailover(false);
                         case 8 -> deleteFailover(true);
@@ -57,8 +57,8 @@ final class Operators extends ScheduledActions {
                 });
     }
 
-    private void order(Group group, String target) {
-        String name = "move-" + ++orders;
+    private void request(Group group, String target) {
+        String name = "move-" + ++requests;
         boolean asRequest = !group.onQuorumCluster() && random.chance(0.4);
         String cluster = asRequest ? anySite() : World.QUORUM;
         String namespace = asRequest ? group.namespace() : "dr-" + group.deployment();
@@ -108,7 +108,7 @@ final class Operators extends ScheduledActions {
         events.after(
                 BETWEEN_DOUBTS,
                 () -> {
-                    if (events.micros() >= until || world.hears(lost)) {
+                    if (events.micros() >= until || world.reaches(lost)) {
                         return;
                     }
                     world.layout().groups().stream()
@@ -148,7 +148,7 @@ final class Operators extends ScheduledActions {
     }
 
     private void makeEmergency(Group group, String target, boolean force) {
-        String name = "emergency-" + ++orders;
+        String name = "emergency-" + ++requests;
         act(
                 "user",
                 () ->
@@ -230,7 +230,7 @@ final class Operators extends ScheduledActions {
         if (running || reprotections.merge(group, 1, Integer::sum) > MAX_REPROTECTIONS) {
             return;
         }
-        String name = "reprotect-" + ++orders;
+        String name = "reprotect-" + ++requests;
         ObjectNode failover = Objects.failover(namespace, name, group, active, false);
         ArrayNode ids = spec(failover).putObject("reprotect").putArray("discard");
         status.path("virtualMachines").forEach(vm -> vm.at("/divergence/ids").forEach(ids::add));

@@ -24,10 +24,10 @@ public record Outcome(
         long steps,
         double seconds,
         Map<String, Integer> results,
-        List<String> story) {
+        List<String> runTrace) {
 
     Outcome with(Violation other) {
-        return new Outcome(seed, Optional.of(other), steps, seconds, results, story);
+        return new Outcome(seed, Optional.of(other), steps, seconds, results, runTrace);
     }
 
     /** Serializes this outcome as a single line. */
@@ -38,7 +38,7 @@ public record Outcome(
         ObjectNode counted = node.putObject("ends");
         results.forEach(counted::put);
         var lines = node.putArray("story");
-        story.forEach(lines::add);
+        runTrace.forEach(lines::add);
         return node.toString();
     }
 

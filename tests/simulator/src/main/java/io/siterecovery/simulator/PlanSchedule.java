@@ -110,11 +110,11 @@ final class PlanSchedule {
     private boolean disturbed;
     private long steps;
 
-    PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean tell) {
+    PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean traced) {
         this.course = course;
         layout = course == Course.EVACUATED ? Layout.of(3).withQuorumAtEast() : Layout.of(3);
         RandomSource random = new RandomSource(SEED);
-        trace = new RunTrace(events, tell);
+        trace = new RunTrace(events, traced);
         world = new World(layout, events, random.fork(), trace);
         quorum = world.at(World.QUORUM);
         surroundings =
@@ -307,7 +307,7 @@ final class PlanSchedule {
             ObjectNode failover =
                     Objects.failover(HOME, name, layout.groups().getLast(), target, false);
             failover.withObject("/spec").put("failoverType", "emergency");
-            quorum.create(Author.person("operator"), ResourceKind.FAILOVER, failover);
+            quorum.create(Author.ofUser("operator"), ResourceKind.FAILOVER, failover);
         }
         return plain.filter(failover -> !failover.text("status", "state").isEmpty()).isPresent();
     }
@@ -332,7 +332,7 @@ final class PlanSchedule {
                     .put("attempt", step.path("attempt").asInt())
                     .put("action", action)
                     .put("reason", "simulated");
-            quorum.create(Author.person(user), ResourceKind.RECOVERY_DECISION, object);
+            quorum.create(Author.ofUser(user), ResourceKind.RECOVERY_DECISION, object);
         }
         return decision.filter(found -> !found.text("status", "state").isEmpty()).isPresent();
     }
@@ -345,14 +345,14 @@ final class PlanSchedule {
                     ResourceJson.mapper()
                             .readTree(
                                     PLAN.replace(
-                                            "APPROVER", Author.person(PlanRules.APPROVER).user())));
+                                            "APPROVER", Author.ofUser(PlanRules.APPROVER).user())));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
         if (course == Course.TEST) {
             plan.withObject("/spec/testSchedule").put("cron", "1 0 * * *");
         }
-        quorum.create(Author.person("author"), ResourceKind.RECOVERY_PLAN, plan);
+        quorum.create(Author.ofUser("author"), ResourceKind.RECOVERY_PLAN, plan);
     }
 
     private void createRun(String name, boolean emergency) {
@@ -366,19 +366,19 @@ final class PlanSchedule {
                 .put("targetCluster", World.WEST)
                 .put("type", emergency ? "emergency" : "planned")
                 .put("force", emergency);
-        quorum.create(Author.person("operator"), ResourceKind.RECOVERY_RUN, run);
+        quorum.create(Author.ofUser("operator"), ResourceKind.RECOVERY_RUN, run);
     }
 
     private static ObjectNode signed(ResourceKind kind, String name, String user) {
         ObjectNode object = Objects.object(kind, HOME, name);
         object.withObject("/metadata/annotations")
-                .put(ApiGroups.ORDERED_BY, Author.person(user).user());
+                .put(ApiGroups.ORDERED_BY, Author.ofUser(user).user());
         return object;
     }
 
     private void cancel() {
         quorum.update(
-                Author.person("operator"),
+                Author.ofUser("operator"),
                 new ObjectKey(ResourceKind.RECOVERY_RUN, HOME, "first"),
                 run -> run.withObject("/spec").put("cancel", true));
     }

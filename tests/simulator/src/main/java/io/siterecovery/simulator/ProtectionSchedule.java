@@ -40,15 +40,16 @@ import org.jspecify.annotations.Nullable;
 /** Protects a writing VM with a ProtectionRequest, and then deletes the request. */
 final class ProtectionSchedule {
 
-    private static final Author PERSON = Author.person("user");
+    private static final Author USER = Author.ofUser("user");
     private static final long SECOND = EventQueue.SECOND;
     private static final long FAULTS_END = 100 * SECOND;
 
     /** Longer than the hour for which a failed attempt to unprotect a VM is not repeated. */
     private static final long TIMEOUT = 4_500 * SECOND;
 
-    private static final String HUB = "dr-prod";
-    static final ObjectKey REQUEST = new ObjectKey(ResourceKind.PROTECTION_REQUEST, HUB, "protect");
+    private static final String QUORUM = "dr-prod";
+    static final ObjectKey REQUEST =
+            new ObjectKey(ResourceKind.PROTECTION_REQUEST, QUORUM, "protect");
 
     private final EventQueue events = new EventQueue();
     private final RandomSource random;
@@ -62,10 +63,10 @@ final class ProtectionSchedule {
     private long steps;
     private long lastLateCall;
 
-    ProtectionSchedule(long seed, int disks, boolean inPlace, boolean tell) {
+    ProtectionSchedule(long seed, int disks, boolean inPlace, boolean traced) {
         this.inPlace = inPlace;
         random = new RandomSource(seed);
-        trace = new RunTrace(events, tell);
+        trace = new RunTrace(events, traced);
         network = new Network(random.fork());
         world = new World(Layout.of(0), events, random.fork(), trace);
         List<String> claims = List.of("data", "logs").subList(0, disks);
@@ -82,11 +83,11 @@ final class ProtectionSchedule {
     }
 
     /** A run with faults of the operator, users and tools, and some of these other faults. */
-    static Outcome seeded(long seed, Set<FaultKind> allowed, boolean tell) {
+    static Outcome seeded(long seed, Set<FaultKind> allowed, boolean traced) {
         RandomSource shape = new RandomSource(~seed);
         Set<FaultKind> wanted = EnumSet.noneOf(FaultKind.class);
         allowed.stream().sorted().filter(_ -> shape.chance(0.5)).forEach(wanted::add);
-        return new ProtectionSchedule(seed, shape.between(1, 2), shape.chance(0.8), tell)
+        return new ProtectionSchedule(seed, shape.between(1, 2), shape.chance(0.8), traced)
                 .troubled(seed, wanted);
     }
 
@@ -95,7 +96,7 @@ final class ProtectionSchedule {
         ProtectionRules rules = new ProtectionRules(world, vm, false, this::found);
         FaultInjector faults =
                 new FaultInjector(events, random.fork(), trace, world, network, wanted, FAULTS_END);
-        ControlPlane control = control(faults, faults::watchTrouble, faults::topicTrouble);
+        ControlPlane control = control(faults, faults::watchFaultRate, faults::topicFaultRate);
         control.start();
         faults.begin(control);
         events.after(SECOND, this::createRequest);
@@ -182,7 +183,7 @@ final class ProtectionSchedule {
         server.restore(kind, object.deepCopy());
     }
 
-    private Outcome finish(long id, ProtectionRules rules, Supplier<List<String>> story) {
+    private Outcome finish(long id, ProtectionRules rules, Supplier<List<String>> trace) {
         String result = "Deleted";
         if (request().filter(r -> !r.deleting()).isPresent()) {
             await(this::isAtRest);
@@ -207,7 +208,7 @@ final class ProtectionSchedule {
                 steps,
                 events.micros() / 1e6,
                 Map.of(result, 1),
-                List.copyOf(story.get()));
+                List.copyOf(trace.get()));
     }
 
     /** Whether the request is done or waits for its user. */
@@ -218,7 +219,7 @@ final class ProtectionSchedule {
     }
 
     private ControlPlane control(
-            WriteInterceptor writes, DoubleSupplier watchTrouble, DoubleSupplier topicTrouble) {
+            WriteInterceptor writes, DoubleSupplier watchFaultRate, DoubleSupplier topicFaultRate) {
         return new ControlPlane(
                 events,
                 random.fork(),
@@ -228,8 +229,8 @@ final class ProtectionSchedule {
                         network,
                         writes,
                         Bugs.NONE,
-                        watchTrouble,
-                        topicTrouble,
+                        watchFaultRate,
+                        topicFaultRate,
                         (_, _, _) -> {},
                         (_, _, _) -> {}));
     }
@@ -261,7 +262,7 @@ final class ProtectionSchedule {
     }
 
     private void createPolicy() {
-        ObjectNode policy = Objects.object(ResourceKind.DRBD_REPLICATION_POLICY, HUB, "policy");
+        ObjectNode policy = Objects.object(ResourceKind.DRBD_REPLICATION_POLICY, QUORUM, "policy");
         ObjectNode spec = policy.putObject("spec");
         spec.putArray("storageClassMappings")
                 .addObject()
@@ -271,21 +272,21 @@ final class ProtectionSchedule {
                 .put("name", World.EAST)
                 .put("replicationEndpoint", "east:7000");
         spec.putObject("drCluster").put("name", World.WEST).put("replicationEndpoint", "west:7000");
-        world.at(World.QUORUM).create(PERSON, ResourceKind.DRBD_REPLICATION_POLICY, policy);
+        world.at(World.QUORUM).create(USER, ResourceKind.DRBD_REPLICATION_POLICY, policy);
     }
 
     private void createRequest() {
-        ObjectNode request = Objects.object(REQUEST.kind(), HUB, REQUEST.name());
+        ObjectNode request = Objects.object(REQUEST.kind(), QUORUM, REQUEST.name());
         request.putObject("spec")
                 .put("vmName", PlainVm.NAME)
                 .put("vmNamespace", PlainVm.NAMESPACE)
                 .put("sourceCluster", World.EAST);
-        world.at(World.QUORUM).create(PERSON, REQUEST.kind(), request);
+        world.at(World.QUORUM).create(USER, REQUEST.kind(), request);
     }
 
     private void deleteRequest() {
         if (request().isPresent()) {
-            act("deletes the request", () -> world.at(World.QUORUM).delete(PERSON, REQUEST, null));
+            act("deletes the request", () -> world.at(World.QUORUM).delete(USER, REQUEST, null));
         }
     }
 }

@@ -25,10 +25,10 @@ final class PvcDeletion extends ScheduledActions {
         void due(Group group, Machine machine, String claim);
     }
 
-    private final Expectation told;
+    private final Expectation expectation;
 
     /**
-     * @param told called when the group's status must report the PVC
+     * @param expectation called when the group's status must report the PVC
      */
     PvcDeletion(
             EventQueue events,
@@ -36,9 +36,9 @@ final class PvcDeletion extends ScheduledActions {
             RunTrace trace,
             World world,
             long until,
-            Expectation told) {
+            Expectation expectation) {
         super(events, random, trace, world, until);
-        this.told = told;
+        this.expectation = expectation;
     }
 
     void begin() {
@@ -64,7 +64,7 @@ final class PvcDeletion extends ScheduledActions {
                     () -> {
                         // The PVC is gone if its VM has stopped since.
                         if (world.at(World.EAST).get(key).filter(Stored::deleting).isPresent()) {
-                            told.due(group, machine, claim);
+                            expectation.due(group, machine, claim);
                         }
                     });
             release(machine, key);

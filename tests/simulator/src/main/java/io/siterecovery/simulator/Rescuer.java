@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  */
 final class Rescuer extends ScheduledActions {
 
-    private static final long BETWEEN_LOOKS = 2 * EventQueue.SECOND;
+    private static final long CHECK_INTERVAL = 2 * EventQueue.SECOND;
 
     /** Time that an operator needs to read a rejection and retry. */
     private static final long TO_READ = 8 * EventQueue.SECOND;
@@ -47,7 +47,7 @@ final class Rescuer extends ScheduledActions {
     private final Map<Group, ObjectKey> last = new HashMap<>();
     private final Map<Group, Long> endSeen = new HashMap<>();
     private final Map<String, Long> typed = new HashMap<>();
-    private int orders;
+    private int requests;
     private boolean over;
 
     Rescuer(EventQueue events, RandomSource random, RunTrace trace, World world, String target) {
@@ -57,13 +57,13 @@ final class Rescuer extends ScheduledActions {
 
     /** Starts once the operator learns of the loss. */
     void begin() {
-        events.after(random.between(2000, 15_000) * EventQueue.MILLI, this::look);
+        events.after(random.between(2000, 15_000) * EventQueue.MILLI, this::poll);
     }
 
-    private void look() {
+    private void poll() {
         if (!over) {
             world.layout().groups().forEach(this::rescue);
-            events.after(BETWEEN_LOOKS, this::look);
+            events.after(CHECK_INTERVAL, this::poll);
         }
     }
 
@@ -86,17 +86,17 @@ final class Rescuer extends ScheduledActions {
                                 new ManualReleases(world, trace, USER).run();
                             }
                         });
-        Optional<Stored> order = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
-        if (order.isPresent() && order.get().text("status", "state").isEmpty()) {
+        Optional<Stored> failover = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
+        if (failover.isPresent() && failover.get().text("status", "state").isEmpty()) {
             endSeen.remove(group);
             return;
         }
-        boolean rehearsed = order.filter(o -> o.at("spec", "dryRun").asBoolean()).isPresent();
+        boolean dryRunDone = failover.filter(o -> o.at("spec", "dryRun").asBoolean()).isPresent();
         long since = endSeen.computeIfAbsent(group, _ -> events.micros());
-        boolean readIt = order.isEmpty() || rehearsed || events.micros() - since >= TO_READ;
+        boolean readIt = failover.isEmpty() || dryRunDone || events.micros() - since >= TO_READ;
         if (readIt && !allRun(group)) {
-            order.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
-            order(group, !rehearsed && random.chance(0.3));
+            failover.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
+            request(group, !dryRunDone && random.chance(0.3));
         }
     }
 
@@ -121,27 +121,27 @@ final class Rescuer extends ScheduledActions {
                                         .isPresent());
     }
 
-    private void order(Group group, boolean dryRun) {
-        String name = (dryRun ? "rehearse-" : "rescue-") + ++orders;
+    private void request(Group group, boolean dryRun) {
+        String name = (dryRun ? "rehearse-" : "rescue-") + ++requests;
         String namespace = "dr-" + group.deployment();
         endSeen.remove(group);
         last.put(group, new ObjectKey(ResourceKind.FAILOVER, namespace, name));
-        ObjectNode order = Objects.emergency(namespace, name, group, target, true);
-        spec(order).put("dryRun", dryRun);
+        ObjectNode request = Objects.emergency(namespace, name, group, target, true);
+        spec(request).put("dryRun", dryRun);
         act(
                 "user",
                 () -> "requests " + name + " for " + group + " to " + target + ", with force",
-                () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, order));
+                () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, request));
     }
 
     /** Runs the command in the status, and repeats it for as long as it is shown. */
-    private void runPrintedCommands(Stored order) {
-        Matcher commands = COMMAND.matcher(order.text("status", "message"));
+    private void runPrintedCommands(Stored failover) {
+        Matcher commands = COMMAND.matcher(failover.text("status", "message"));
         while (commands.find()) {
             String node = commands.group(1);
             String verb = commands.group(2);
             String resource = commands.group(3);
-            String command = order.key() + commands.group();
+            String command = failover.key() + commands.group();
             if (isDue(command)) {
                 trace.log("user", () -> "on " + node + ": drbdadm " + verb + " " + resource);
                 Optional.ofNullable(world.resources().get(resource))
@@ -184,8 +184,8 @@ final class Rescuer extends ScheduledActions {
      * Deletes a VMI on a node that cannot open its disks, as the status says. The model's scheduler
      * needs no cordon.
      */
-    private void rescheduleVm(Stored order) {
-        Matcher commands = DELETE_VMI.matcher(order.text("status", "message"));
+    private void rescheduleVm(Stored failover) {
+        Matcher commands = DELETE_VMI.matcher(failover.text("status", "message"));
         while (commands.find()) {
             ObjectKey vmi =
                     new ObjectKey(

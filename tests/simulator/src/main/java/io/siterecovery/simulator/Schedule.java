@@ -56,7 +56,7 @@ public final class Schedule {
     private final World world;
     private final ControlPlane control;
     private final FaultInjector faults;
-    private final VmOwners people;
+    private final VmOwners users;
     private final UserChanges changes;
     private final Operators operators;
     private final Oracle oracle;
@@ -81,10 +81,10 @@ public final class Schedule {
      * @param allowed the faults from which each seed picks
      * @param log whether to record the trace
      */
-    public Schedule(long seed, Set<FaultKind> allowed, Bugs bugs, boolean tell) {
+    public Schedule(long seed, Set<FaultKind> allowed, Bugs bugs, boolean traced) {
         this.seed = seed;
         RandomSource random = new RandomSource(seed);
-        trace = new RunTrace(events, tell);
+        trace = new RunTrace(events, traced);
         Set<FaultKind> wanted = ShippedLayouts.applicable(draw(allowed, random.fork()), allowed);
         Layout drawn = Layout.any(random.fork());
         // A separate source of random numbers, so that later draws do not depend on it.
@@ -143,12 +143,12 @@ public final class Schedule {
                                 network,
                                 faults,
                                 bugs,
-                                faults::watchTrouble,
-                                faults::topicTrouble,
+                                faults::watchFaultRate,
+                                faults::topicFaultRate,
                                 oracle::called,
                                 oracle.isolation()::published));
         RandomSource human = random.fork();
-        people = new VmOwners(events, human, trace, world, chaosEnds);
+        users = new VmOwners(events, human, trace, world, chaosEnds);
         changes = new UserChanges(events, human, trace, world, chaosEnds);
         operators = new Operators(events, human, trace, world, chaosEnds);
         RandomSource when = random.fork();
@@ -190,12 +190,12 @@ public final class Schedule {
         }
         if (wanted.contains(FaultKind.CLAIMS)) {
             // Faults of calls, watches and instances may delay the status for any time.
-            PvcDeletion.Expectation told =
+            PvcDeletion.Expectation expectation =
                     Collections.disjoint(wanted, EnumSet.range(FaultKind.CALLS, FaultKind.STUBBORN))
                             ? oracle.rescue()::deleted
                             : (_, _, _) -> {};
             PvcDeletion deletion =
-                    new PvcDeletion(events, random.fork(), trace, world, chaosEnds, told);
+                    new PvcDeletion(events, random.fork(), trace, world, chaosEnds, expectation);
             events.after(when.between(5 * SECOND, 7 * SECOND), deletion::begin);
         }
         if (rescue.isEmpty() || wanted.contains(FaultKind.ORDERS)) {
@@ -255,16 +255,16 @@ public final class Schedule {
     private void play() {
         faults.begin(control);
         if (faults.has(FaultKind.GIT)) {
-            people.gitTool();
+            users.gitTool();
         }
         if (faults.has(FaultKind.PEOPLE)) {
-            people.meddle();
+            users.meddle();
         }
         if (faults.has(FaultKind.RECORDS)) {
-            people.dropRecords();
+            users.dropRecords();
         }
         if (faults.has(FaultKind.MEMBERS)) {
-            people.changeMembers();
+            users.changeMembers();
         }
         if (faults.has(FaultKind.CHANGES)) {
             changes.start();

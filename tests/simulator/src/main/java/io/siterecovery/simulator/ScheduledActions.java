@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 /** User actions that run once, later or repeatedly. The API server may reject them. */
 abstract class ScheduledActions {
 
-    static final Author USER = Author.person("user");
-    static final Author GIT = Author.person("git");
+    static final Author USER = Author.ofUser("user");
+    static final Author GIT = Author.ofUser("git");
 
     final EventQueue events;
     final RandomSource random;

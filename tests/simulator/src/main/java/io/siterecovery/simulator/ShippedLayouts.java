@@ -88,8 +88,8 @@ final class ShippedLayouts extends ScheduledActions {
     }
 
     void begin() {
-        world.at(World.QUORUM).listen(this::noteFailover);
-        noteWriters();
+        world.at(World.QUORUM).listen(this::recordFailover);
+        recordWriters();
         if (wanted.contains(FaultKind.THIRDSITE) && wanted.contains(FaultKind.NODES)) {
             every(40, () -> forAWhile(off -> world.thirdSite().power(!off)));
         }
@@ -138,7 +138,7 @@ final class ShippedLayouts extends ScheduledActions {
         return reached;
     }
 
-    private void noteWriters() {
+    private void recordWriters() {
         for (Situation situation : Situation.values()) {
             if (world.resources().values().stream()
                     .flatMap(disk -> disk.primaries())
@@ -147,11 +147,11 @@ final class ShippedLayouts extends ScheduledActions {
             }
         }
         if (events.micros() < until) {
-            events.after(EventQueue.SECOND, this::noteWriters);
+            events.after(EventQueue.SECOND, this::recordWriters);
         }
     }
 
-    private void noteFailover(ApiServer.Change change) {
+    private void recordFailover(ApiServer.Change change) {
         Stored now = change.now();
         if (now == null
                 || !now.key().kind().equals(ResourceKind.FAILOVER)
@@ -167,7 +167,7 @@ final class ShippedLayouts extends ScheduledActions {
                     !toDr && leftInEmergency.contains(group)
                             ? Situation.FAILBACK_AFTER_A_SITE_LOSS
                             : Situation.PLANNED_FAILOVER);
-        } else if (toDr && !world.hears(World.EAST)) {
+        } else if (toDr && !world.reaches(World.EAST)) {
             leftInEmergency.add(group);
             if (now.key().name().startsWith("auto-")) {
                 reached.add(Situation.AUTOMATIC_FAILOVER);

@@ -176,7 +176,7 @@ public final class Simulate implements Callable<Integer> {
                 List.of(job).iterator(),
                 (_, outcome) -> {
                     tally.add(outcome);
-                    outcome.story().forEach(out::println);
+                    outcome.runTrace().forEach(out::println);
                     out.println(outcome.results() + ", " + outcome.steps() + " steps");
                     out.println(
                             outcome.violation()
@@ -212,7 +212,7 @@ public final class Simulate implements Callable<Integer> {
 
     private void printViolation(
             Outcome outcome, Violation violation, String with, PrintWriter out) {
-        List<String> trace = outcome.story();
+        List<String> trace = outcome.runTrace();
         int left = Math.max(0, trace.size() - LINES);
         out.println("seed " + outcome.seed() + " violated " + violation);
         trace.stream().limit(Math.min(2, left)).forEach(l -> out.println("  " + l));
@@ -233,13 +233,13 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private int searchMutants(WorkerPool workers, List<Mutant> mutants, PrintWriter out) {
-        long most = seeds == null ? SCHEDULES_FOR_A_MUTANT : seeds;
+        long max = seeds == null ? SCHEDULES_FOR_A_MUTANT : seeds;
         Thread interrupted = onInterrupt(workers, () -> out.println("stopped"));
         int missed = 0;
         out.printf("%-28s %9s %8s  %-27s %s%n", "mutant", "schedules", "seconds", "found by", "");
         for (Mutant each : mutants) {
             Result result =
-                    new MutantSearch(workers, allowed(each.name()), first(), most).search(each);
+                    new MutantSearch(workers, allowed(each.name()), first(), max).search(each);
             if (result.stopped()) {
                 return stopped();
             }
@@ -271,13 +271,13 @@ public final class Simulate implements Callable<Integer> {
     private record Found(Outcome outcome, Violation violation) {}
 
     /** Prints the results and stops the workers after Ctrl-C. */
-    private Thread onInterrupt(WorkerPool workers, Runnable say) {
+    private Thread onInterrupt(WorkerPool workers, Runnable print) {
         Thread hook =
                 new Thread(
                         () -> {
                             stopping = true;
                             workers.close();
-                            say.run();
+                            print.run();
                         });
         Runtime.getRuntime().addShutdownHook(hook);
         return hook;

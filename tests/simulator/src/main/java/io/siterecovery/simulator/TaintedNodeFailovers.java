@@ -15,7 +15,7 @@ import java.util.List;
 /** Taints nodes temporarily and fails groups over to them, sometimes with force. */
 final class TaintedNodeFailovers {
 
-    private static final Author PERSON = Author.person("in a hurry");
+    private static final Author USER = Author.ofUser("in a hurry");
     private static final long SECOND = EventQueue.SECOND;
 
     private final EventQueue events;
@@ -23,7 +23,7 @@ final class TaintedNodeFailovers {
     private final World world;
     private final QuorumTaints taints;
     private final long until;
-    private int orders;
+    private int requests;
 
     TaintedNodeFailovers(
             EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
@@ -36,7 +36,7 @@ final class TaintedNodeFailovers {
 
     void begin() {
         events.after(random.between(0, 20) * SECOND, this::closed);
-        events.after(random.between(5, 30) * SECOND, this::order);
+        events.after(random.between(5, 30) * SECOND, this::request);
     }
 
     void end() {
@@ -54,7 +54,7 @@ final class TaintedNodeFailovers {
         events.after(length + random.between(0, 20) * SECOND, this::closed);
     }
 
-    private void order() {
+    private void request() {
         if (events.micros() >= until) {
             return;
         }
@@ -65,13 +65,13 @@ final class TaintedNodeFailovers {
             target = world.layout().siteOf(random.of(closed));
             group = random.of(elsewhere(target, group));
         }
-        String name = "hurry-" + ++orders;
+        String name = "hurry-" + ++requests;
         ObjectNode failover =
                 Objects.failover(
                         "dr-" + group.deployment(), name, group, target, random.chance(0.1));
         ((ObjectNode) failover.get("spec")).put("force", random.chance(0.5));
-        world.at(World.QUORUM).create(PERSON, ResourceKind.FAILOVER, failover);
-        events.after(random.between(3, 15) * SECOND, this::order);
+        world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, failover);
+        events.after(random.between(3, 15) * SECOND, this::request);
     }
 
     /** Groups that are not at the site, or this one. */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestFailoverSchedule {
 
-    private static final Author PERSON = Author.person("user");
+    private static final Author USER = Author.ofUser("user");
     private static final long SECOND = EventQueue.SECOND;
     private static final long TIMEOUT = 400 * SECOND;
     private static final long SEED = 1;
@@ -68,9 +68,9 @@ final class TestFailoverSchedule {
             Successor who,
             Linstor.Fault fault,
             Bugs bugs,
-            boolean tell) {
+            boolean traced) {
         RandomSource random = new RandomSource(SEED);
-        trace = new RunTrace(events, tell);
+        trace = new RunTrace(events, traced);
         layout = groups == 1 ? Layout.plain() : Layout.of(groups);
         world = new World(layout, events, random.fork(), trace);
         linstor = world.playLinstor();
@@ -128,7 +128,7 @@ final class TestFailoverSchedule {
         control.start();
         until(5 * SECOND);
         interruption.begin(control);
-        layout.groups().forEach(this::order);
+        layout.groups().forEach(this::request);
         long deadline = events.micros() + TIMEOUT;
         while (first == null
                 && events.micros() < deadline
@@ -138,7 +138,7 @@ final class TestFailoverSchedule {
         Map<String, Integer> ends = new TreeMap<>();
         for (Group group : layout.groups()) {
             ends.merge(test(group).map(t -> t.text("status", "phase")).orElse(""), 1, Integer::sum);
-            test(group).ifPresent(t -> world.at(World.WEST).delete(PERSON, t.key(), null));
+            test(group).ifPresent(t -> world.at(World.WEST).delete(USER, t.key(), null));
         }
         until(events.micros() + 60 * SECOND);
         leftovers().forEach(left -> found("TestCleansUp", left));
@@ -183,14 +183,14 @@ final class TestFailoverSchedule {
         }
     }
 
-    private void order(Group group) {
+    private void request(Group group) {
         ObjectNode test =
                 Objects.object(
                         ResourceKind.TEST_FAILOVER, group.namespace(), "try-" + group.name());
         ObjectNode spec = test.putObject("spec");
         spec.putObject("protectionGroupRef").put("name", group.name());
         spec.put("testNamespace", "test-" + group.name()).put("cleanupPolicy", "Automatic");
-        world.at(World.WEST).create(PERSON, ResourceKind.TEST_FAILOVER, test);
+        world.at(World.WEST).create(USER, ResourceKind.TEST_FAILOVER, test);
     }
 
     private static ObjectKey key(Group group) {

@@ -21,13 +21,13 @@ class HelpPageTest {
 
     @Test
     void it_is_what_the_program_says() throws IOException {
-        String said = new CommandLine(new Simulate()).getUsageMessage(Ansi.OFF);
+        String message = new CommandLine(new Simulate()).getUsageMessage(Ansi.OFF);
         if (Boolean.getBoolean("help.write")) {
-            Files.writeString(PAGE, said);
+            Files.writeString(PAGE, message);
         }
         assertThat(Files.readString(PAGE))
                 .as("bin/help is out of date; regenerate it with: %s", WRITE)
-                .isEqualTo(said);
+                .isEqualTo(message);
     }
 
     @Test

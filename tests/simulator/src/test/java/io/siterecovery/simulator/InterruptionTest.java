@@ -45,7 +45,7 @@ class InterruptionTest {
         assertThat(undisturbed.results().toString()).contains(operation.end());
         List<Job> jobs = new ArrayList<>();
         int number = 0;
-        for (int at = 1; at <= undisturbed.story().size(); at++) {
+        for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
             for (Mode how : Mode.values()) {
                 for (Successor who : Successor.values()) {
                     if ((number++ + at) % oneOf == 0) {
@@ -67,7 +67,7 @@ class InterruptionTest {
                 });
         System.out.printf(
                 "%s: %d writes, %d interruptions%n",
-                operation, undisturbed.story().size(), all.size());
+                operation, undisturbed.runTrace().size(), all.size());
         assertThat(others).as("without: " + undisturbed.results()).isEmpty();
         assertThat(all).hasSameSizeAs(jobs).isNotEmpty();
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LaggingRecoveryTest {
     @ParameterizedTest
     @CsvSource({"AGENTS, Loss", "AGENTS, Closing", "ROUTED_REPORTS, Request"})
-    void unread_reports_are_neither_silence_nor_proof(Late late, String from) {
+    void unread_reports_count_as_neither_an_outage_nor_a_proof(Late late, String from) {
         assertThat(recover(late, from))
                 .containsKeys("east SiteDown", "zone names the lag", "failover names the lag")
                 .doesNotContainKey("step Granting during the lag");
@@ -48,7 +48,7 @@ class LaggingRecoveryTest {
         assertThat(outcome.violation()).isEmpty();
         assertThat(outcome.results()).containsEntry("ended Completed", LaggingRecovery.GROUPS);
         assertThat(outcome.results().keySet())
-                .filteredOn(seen -> seen.startsWith("west "))
+                .filteredOn(observed -> observed.startsWith("west "))
                 .containsExactly("west Healthy");
         return outcome.results();
     }

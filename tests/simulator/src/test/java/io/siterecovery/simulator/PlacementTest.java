@@ -26,7 +26,7 @@ class PlacementTest {
         List<String> trace = new ArrayList<>();
         Workers.ALL.run(
                 List.<Job>of(new Job.Seeded(1, Set.of(FaultKind.PLACEMENT), "", true)).iterator(),
-                (_, outcome) -> trace.addAll(outcome.story()));
+                (_, outcome) -> trace.addAll(outcome.runTrace()));
         assertThat(trace)
                 .filteredOn(line -> line.contains("{\"template\":{\"spec\":{\"affinity\""))
                 .anyMatch(line -> line.contains("✓ east"))

@@ -110,7 +110,7 @@ class PlanRulesTest {
         assertThat(undisturbed.results()).containsOnlyKeys(expected(course));
         List<Job> jobs = new ArrayList<>();
         int number = 0;
-        for (int at = 1; at <= undisturbed.story().size(); at++) {
+        for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
             for (Mode how : Mode.values()) {
                 for (Successor who : Successor.values()) {
                     if (number++ % oneOf == 0) {
@@ -134,7 +134,7 @@ class PlanRulesTest {
                 });
         System.out.printf(
                 "%s: %d writes, %d interruptions%n",
-                course, undisturbed.story().size(), jobs.size());
+                course, undisturbed.runTrace().size(), jobs.size());
         assertThat(jobs).isNotEmpty();
         assertThat(wrong).isEmpty();
     }

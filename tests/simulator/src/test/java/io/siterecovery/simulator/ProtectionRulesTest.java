@@ -67,7 +67,7 @@ class ProtectionRulesTest {
     private static void interrupt(int oneOf) {
         int writes =
                 run(List.of(new Job.Protected(0, Mode.ENDS_BEFORE, Successor.SAME)), "Protected")
-                        .story()
+                        .runTrace()
                         .size();
         List<Job> jobs = new ArrayList<>();
         for (int at = 1; at <= writes; at++) {

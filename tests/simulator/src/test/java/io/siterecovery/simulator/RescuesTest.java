@@ -67,7 +67,7 @@ class RescuesTest {
     }
 
     @Test
-    void a_group_tells_that_a_claim_of_it_is_being_deleted() {
+    void a_group_reports_that_one_of_its_pvcs_is_being_deleted() {
         run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.CLAIMS));
     }
 

@@ -95,7 +95,7 @@ class SimulationSeedsTest {
         Outcome reaching =
                 LongStream.range(seed, seed + MAX_SEEDS)
                         .mapToObj(next -> run(next, faults))
-                        .filter(outcome -> reaches(outcome.story(), situation))
+                        .filter(outcome -> reaches(outcome.runTrace(), situation))
                         .findFirst()
                         .orElseThrow(() -> new AssertionError("no seed reaches " + situation));
         assertThat(reaching.violation()).as("seed " + reaching.seed()).isEmpty();

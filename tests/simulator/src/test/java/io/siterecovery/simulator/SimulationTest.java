@@ -83,7 +83,7 @@ class SimulationTest {
                 LongStream.rangeClosed(101, 112)
                         .mapToObj(seed -> (Job) new Job.Seeded(seed, ALL, bugs, true))
                         .toList();
-        workers.run(jobs.iterator(), (_, outcome) -> stories.add(withoutUuids(outcome.story())));
+        workers.run(jobs.iterator(), (_, outcome) -> stories.add(withoutUuids(outcome.runTrace())));
         return stories;
     }
 

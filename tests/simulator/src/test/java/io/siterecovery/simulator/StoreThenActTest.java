@@ -41,6 +41,6 @@ class StoreThenActTest {
                                         false))
                         .iterator(),
                 (_, outcome) -> calm.add(outcome));
-        return calm.getFirst().story();
+        return calm.getFirst().runTrace();
     }
 }

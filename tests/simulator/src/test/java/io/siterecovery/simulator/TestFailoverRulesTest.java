@@ -72,7 +72,7 @@ class TestFailoverRulesTest {
                 .containsOnlyKeys(fault == Fault.NONE ? "Succeeded" : "Failed");
         List<Job> jobs = new ArrayList<>();
         int number = 0;
-        for (int at = 1; at <= undisturbed.story().size(); at++) {
+        for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
             for (Mode how : Mode.values()) {
                 for (Successor who : Successor.values()) {
                     if ((number++ + at) % oneOf == 0) {
@@ -83,7 +83,8 @@ class TestFailoverRulesTest {
         }
         List<Outcome> all = run(jobs);
         System.out.printf(
-                "%s: %d calls, %d interruptions%n", fault, undisturbed.story().size(), all.size());
+                "%s: %d calls, %d interruptions%n",
+                fault, undisturbed.runTrace().size(), all.size());
         assertThat(all).hasSameSizeAs(jobs).isNotEmpty();
     }
 

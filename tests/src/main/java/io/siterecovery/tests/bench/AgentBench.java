@@ -69,7 +69,7 @@ final class AgentBench implements Callable<Integer> {
     /** The last score of each resource, and the time of each score. */
     private final Map<String, Integer> last = new HashMap<>();
 
-    private final Map<Integer, Long> said = new HashMap<>();
+    private final Map<Integer, Long> reported = new HashMap<>();
     private int score;
 
     private AgentBench() {}
@@ -127,7 +127,7 @@ final class AgentBench implements Callable<Integer> {
             watch.awaitScores(last);
             Delays single = delays(watch);
 
-            said.clear();
+            reported.clear();
             cpu = agent.cpuSeconds();
             long lines = burst(drbd);
             watch.awaitScores(last);
@@ -188,7 +188,7 @@ final class AgentBench implements Callable<Integer> {
     /** Makes single changes, each after a pause. */
     private void singles(GeneratedDrbdsetup drbd) throws Exception {
         for (int i = 0; i < changes; i++) {
-            say(drbd, List.of(i % resources));
+            emit(drbd, List.of(i % resources));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
@@ -202,19 +202,19 @@ final class AgentBench implements Callable<Integer> {
             for (int i = 0; i < LINES_AT_ONCE; i++) {
                 some.add((int) (lines++ % resources));
             }
-            say(drbd, some);
+            emit(drbd, some);
             long due = begun + lines * 1_000_000_000L / BURST_LINES_PER_SECOND;
             LockSupport.parkNanos(due - System.nanoTime());
         }
         return lines;
     }
 
-    private void say(GeneratedDrbdsetup drbd, List<Integer> some) throws Exception {
+    private void emit(GeneratedDrbdsetup drbd, List<Integer> some) throws Exception {
         List<Integer> scores = new ArrayList<>();
         long now = System.nanoTime();
         for (int resource : some) {
             scores.add(++score);
-            said.put(score, now);
+            reported.put(score, now);
             last.put(drbd.names().get(resource), score);
         }
         drbd.emit(some, scores);
@@ -226,7 +226,7 @@ final class AgentBench implements Callable<Integer> {
     private Delays delays(StateWatch watch) {
         Map<Integer, Long> arrived = watch.arrived();
         List<Double> all = new ArrayList<>();
-        said.forEach(
+        reported.forEach(
                 (number, at) -> {
                     Long there = arrived.get(number);
                     if (there != null) {

@@ -99,9 +99,9 @@ final class BareApi implements AutoCloseable {
     Stream<JsonNode> watch(String path, String resourceVersion) {
         String query = "?watch=1&resourceVersion=" + resourceVersion;
         try {
-            HttpResponse<Stream<String>> answer =
+            HttpResponse<Stream<String>> response =
                     http.send(request(path + query).GET().build(), BodyHandlers.ofLines());
-            return answer.body().map(BareApi::parse);
+            return response.body().map(BareApi::parse);
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -117,16 +117,16 @@ final class BareApi implements AutoCloseable {
     private CompletableFuture<JsonNode> send(HttpRequest.Builder request) {
         return http.sendAsync(request.build(), BodyHandlers.ofString())
                 .thenApply(
-                        answer -> {
-                            if (answer.statusCode() >= 300) {
+                        response -> {
+                            if (response.statusCode() >= 300) {
                                 throw new IllegalStateException(
-                                        answer.request().method()
+                                        response.request().method()
                                                 + " "
-                                                + answer.uri()
+                                                + response.uri()
                                                 + ": "
-                                                + answer.body());
+                                                + response.body());
                             }
-                            return parse(answer.body());
+                            return parse(response.body());
                         });
     }
 

@@ -124,9 +124,9 @@ final class SandboxBench implements Callable<Integer> {
     private record Sample(long get, long patch, long event) {}
 
     private long patchesPerSecond(World world) throws Exception {
-        AtomicLong seen = new AtomicLong();
+        AtomicLong observed = new AtomicLong();
         for (int i = 0; i < WATCHERS; i++) {
-            world.api.watch(World.VMS + "?watch=true", bytes -> seen.addAndGet(bytes.length()));
+            world.api.watch(World.VMS + "?watch=true", bytes -> observed.addAndGet(bytes.length()));
         }
         Work patch =
                 (writer, n) ->
@@ -175,7 +175,7 @@ final class SandboxBench implements Callable<Integer> {
                         .setIsCertificateAuthority(true)
                         .addSanIpAddress("127.0.0.1")
                         .buildSelfSigned();
-        Buffer answer = Buffer.buffer(World.vmJson(0, "default"));
+        Buffer response = Buffer.buffer(World.vmJson(0, "default"));
         HttpServer server =
                 vertx.createHttpServer(
                                 new HttpServerOptions()
@@ -193,7 +193,7 @@ final class SandboxBench implements Callable<Integer> {
                         .requestHandler(
                                 request ->
                                         request.body()
-                                                .onSuccess(b -> request.response().end(answer)))
+                                                .onSuccess(b -> request.response().end(response)))
                         .listen(0, "127.0.0.1")
                         .await(10, TimeUnit.SECONDS);
         String kubeconfig =

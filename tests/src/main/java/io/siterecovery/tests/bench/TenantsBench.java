@@ -252,8 +252,8 @@ final class TenantsBench implements Callable<Integer> {
                         .timeout(Duration.ofSeconds(5))
                         .build();
         try {
-            JsonNode answer = BareApi.parse(HTTP.send(request, BodyHandlers.ofString()).body());
-            return answer.path("ready").asBoolean() ? answer.path("tenants").size() : -1;
+            JsonNode response = BareApi.parse(HTTP.send(request, BodyHandlers.ofString()).body());
+            return response.path("ready").asBoolean() ? response.path("tenants").size() : -1;
         } catch (IOException notYet) {
             return -1;
         } catch (InterruptedException e) {

@@ -133,14 +133,14 @@ public final class RawApi implements AutoCloseable {
      * headers.
      */
     private Answer send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<byte[]>> answer =
+        CompletableFuture<HttpResponse<byte[]>> response =
                 http.sendAsync(request.build(), BodyHandlers.ofByteArray());
         try {
-            return new Answer(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            return new Answer(response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (TimeoutException e) {
-            answer.cancel(true);
+            response.cancel(true);
             throw new IOException("no end of the answer within " + TIMEOUT, e);
         }
     }

@@ -190,15 +190,15 @@ public final class Target implements AutoCloseable {
      * @param spec of the TokenRequest
      */
     public String token(String namespace, String account, String spec) throws Exception {
-        RawApi.Answer answer =
+        RawApi.Answer response =
                 admin.post(
                         "/api/v1/namespaces/%s/serviceaccounts/%s/token"
                                 .formatted(namespace, account),
                         "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":\"TokenRequest\",\"spec\":"
                                 + spec
                                 + "}");
-        assertThat(answer.code()).as(answer.text()).isEqualTo(201);
-        return answer.json().at("/status/token").asText();
+        assertThat(response.code()).as(response.text()).isEqualTo(201);
+        return response.json().at("/status/token").asText();
     }
 
     /** A ServiceAccount and a token that speaks for it. */

@@ -52,7 +52,7 @@ final class Breakage {
 
     private void begin(Entry entry) {
         bed.session().endIfInterrupted();
-        bed.session().note("inject " + entry.what());
+        bed.session().log("inject " + entry.what());
         entries.push(entry);
     }
 
@@ -103,7 +103,7 @@ final class Breakage {
     }
 
     private void undo(Entry entry) {
-        bed.session().note("repair " + entry.what());
+        bed.session().log("repair " + entry.what());
         entry.undo().run();
     }
 }

@@ -68,7 +68,7 @@ final class ClusterSuite implements AutoCloseable {
             } finally {
                 bed.disks().close();
                 if (keep) {
-                    session.note("kept the VMs; remove them with --clean");
+                    session.log("kept the VMs; remove them with --clean");
                 } else {
                     removed = remove(bed, _ -> false);
                 }
@@ -111,7 +111,7 @@ final class ClusterSuite implements AutoCloseable {
             results.add("NOT RUN " + title);
             return false;
         }
-        session.note("=== " + title);
+        session.log("=== " + title);
         Instant began = Instant.now();
         Trial.Outcome outcome = trial.get();
         List<String> lines = new ArrayList<>(Verdict.of(title, began, outcome));
@@ -157,7 +157,7 @@ final class ClusterSuite implements AutoCloseable {
 
     /** Makes {@link #run} repair the faults, remove the VMs and return. For another thread. */
     void interrupt() {
-        session.note("interrupted; restoring power and links, and cleaning up");
+        session.log("interrupted; restoring power and links, and cleaning up");
         session.interrupt();
     }
 

@@ -198,7 +198,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
         String node = Vms.node(instance);
         if (commands.hasDrbdStatus() && !node.isEmpty()) {
             String state = replicas().orElseThrow().diskState(layout, node).orElse("absent");
-            session.note("%s: runs on %s, where DRBD is %s".formatted(layout.label(), node, state));
+            session.log("%s: runs on %s, where DRBD is %s".formatted(layout.label(), node, state));
             if (vm(layout).diskless() && !state.equals("Diskless")) {
                 errors.add(
                         "the VM must run on a diskless node, but DRBD on %s is %s"

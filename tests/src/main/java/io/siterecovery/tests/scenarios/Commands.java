@@ -49,13 +49,13 @@ record Commands(ClusterFile file, Session session) {
                     case Fault.LinkCut _, Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ ->
                             Map.of();
                 };
-        session.note("$ commands.%s %s".formatted(command.field(), variables));
+        session.log("$ commands.%s %s".formatted(command.field(), variables));
         Program.Result result =
                 Program.run(
                         shell(command, variables).redirectErrorStream(true),
                         file.limit(),
                         () -> false,
-                        line -> session.note("  | " + line));
+                        line -> session.log("  | " + line));
         if (result.code() != 0) {
             throw new Failure(
                     Failure.Kind.REFUSED,

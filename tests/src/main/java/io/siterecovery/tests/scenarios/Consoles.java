@@ -61,7 +61,7 @@ final class Consoles implements Disks, AutoCloseable {
         this.clusters = clusters;
         for (Layout layout : layouts) {
             histories.put(
-                    layout, new GuestHistory(news -> session.note(layout.label() + ": " + news)));
+                    layout, new GuestHistory(news -> session.log(layout.label() + ": " + news)));
         }
     }
 
@@ -124,7 +124,7 @@ final class Consoles implements Disks, AutoCloseable {
                     });
         } catch (Failure e) {
             if (!e.sentence().equals(refusals.put(source, e.sentence()))) {
-                session.note(
+                session.log(
                         "%s: cannot read the console: %s".formatted(layout.label(), e.sentence()));
             }
         } catch (IOException _) {
@@ -157,7 +157,7 @@ final class Consoles implements Disks, AutoCloseable {
                 Files.writeString(file, log);
             }
         } catch (IOException e) {
-            session.note("cannot save %s: %s".formatted(file, e.getMessage()));
+            session.log("cannot save %s: %s".formatted(file, e.getMessage()));
         }
     }
 

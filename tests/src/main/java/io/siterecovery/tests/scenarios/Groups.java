@@ -19,7 +19,7 @@ final class Groups {
     private final Map<String, String> timeouts;
 
     /**
-     * @param timeouts for the Failovers that {@link #order} creates, by name
+     * @param timeouts for the Failovers that {@link #request} creates, by name
      */
     Groups(Clusters clusters, Map<String, String> timeouts) {
         this.clusters = clusters;
@@ -62,7 +62,7 @@ final class Groups {
     }
 
     /** Creates a Failover on the quorum cluster, and returns its name. */
-    String order(Layout layout, Site target, Consumer<ObjectNode> spec) {
+    String request(Layout layout, Site target, Consumer<ObjectNode> spec) {
         ObjectNode failover = Clusters.object(ResourceKind.FAILOVER, "");
         failover.putObject("metadata").put("generateName", layout.group() + "-");
         timeouts.forEach(

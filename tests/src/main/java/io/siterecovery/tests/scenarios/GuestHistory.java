@@ -32,16 +32,16 @@ final class GuestHistory {
         final Site site;
         final String vmi;
         final int number;
-        final Instant seenAt;
+        final Instant observedAt;
         final List<Acknowledged> acknowledged = new ArrayList<>();
         Optional<GuestLog.Start> start = Optional.empty();
         long last;
 
-        Boot(Source source, int number, Instant seenAt) {
+        Boot(Source source, int number, Instant observedAt) {
             site = source.site();
             vmi = source.vmi();
             this.number = number;
-            this.seenAt = seenAt;
+            this.observedAt = observedAt;
         }
     }
 
@@ -169,7 +169,7 @@ final class GuestHistory {
     /** Whether a guest went on writing after a later one had started. */
     synchronized boolean wasWrittenTwice(Instant since) {
         for (int i = 0; i + 1 < boots.size(); i++) {
-            Instant next = boots.get(i + 1).seenAt;
+            Instant next = boots.get(i + 1).observedAt;
             List<Instant> late =
                     boots.get(i).acknowledged.stream()
                             .map(Acknowledged::at)

@@ -43,7 +43,7 @@ final class ManualResyncs {
                     < faultsSurvived(nodes.getLast(), active)) {
                 nodes = nodes.reversed();
             }
-            bed.session().note(layout.label() + ": kept the data on " + nodes.getFirst());
+            bed.session().log(layout.label() + ": kept the data on " + nodes.getFirst());
             bed.replicas().orElseThrow().resync(layout, nodes.getFirst(), nodes.getLast());
         }
     }

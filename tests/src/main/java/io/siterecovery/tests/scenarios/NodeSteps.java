@@ -117,8 +117,8 @@ final class NodeSteps {
         Map<Layout, String> left = new HashMap<>();
         for (JsonNode pod : vms.pods()) {
             if (pod.at("/spec/nodeName").asText().equals(node)) {
-                String answer = Clusters.name(pod) + ": " + vms.evict(pod);
-                left.putAll(trial.each(layout -> Vms.launched(pod, layout).map(_ -> answer)));
+                String response = Clusters.name(pod) + ": " + vms.evict(pod);
+                left.putAll(trial.each(layout -> Vms.launched(pod, layout).map(_ -> response)));
             }
         }
         return left;

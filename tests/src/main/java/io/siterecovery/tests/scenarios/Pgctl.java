@@ -89,7 +89,7 @@ final class Pgctl {
         if (!arguments.contains("-n")) {
             arguments.addAll(List.of("-n", namespace));
         }
-        session.note("$ pgctl " + String.join(" ", arguments));
+        session.log("$ pgctl " + String.join(" ", arguments));
         Stream<String> program = Stream.of(session.home().resolve("bin/pgctl").toString());
         ProcessBuilder builder =
                 new ProcessBuilder(Stream.concat(program, arguments.stream()).toList())
@@ -101,8 +101,8 @@ final class Pgctl {
                         builder,
                         session.pace().limit().multipliedBy(WAITS_IN_A_COMMAND),
                         unwanted,
-                        line -> session.note("  | " + line));
-        session.note("exit code " + result.code());
+                        line -> session.log("  | " + line));
+        session.log("exit code " + result.code());
         return result;
     }
 }

@@ -64,7 +64,7 @@ final class Removal {
                     now.forEach(
                             (name, why) -> {
                                 if (!why.equals(left.get(name))) {
-                                    session.note("  removal of %s waits: %s".formatted(name, why));
+                                    session.log("  removal of %s waits: %s".formatted(name, why));
                                 }
                             });
                     left.clear();
@@ -72,7 +72,7 @@ final class Removal {
                     return left.isEmpty();
                 });
         if (left.isEmpty() && !names.isEmpty()) {
-            session.note("removed " + String.join(", ", names));
+            session.log("removed " + String.join(", ", names));
         }
         return left;
     }

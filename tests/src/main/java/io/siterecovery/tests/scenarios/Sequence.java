@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 record Sequence(List<Step> steps) {
 
     /** Faults are repaired after this time even if failovers still wait. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** DRBD notices a fault within some pauses, and not within others. */
     private static final int MAX_PAUSE_MILLIS = 5000;
@@ -101,7 +101,7 @@ record Sequence(List<Step> steps) {
                         orders.orders()
                                 .forEach(
                                         (layout, order) ->
-                                                order(
+                                                request(
                                                         trial,
                                                         layout,
                                                         order,
@@ -109,22 +109,22 @@ record Sequence(List<Step> steps) {
             }
             trial.bed().session().last(step.pause());
         }
-        trial.within(PATIENCE, trial::unfinished);
+        trial.within(TIMEOUT, trial::unfinished);
     }
 
-    private static void order(Trial trial, Layout layout, Order order, Site source) {
+    private static void request(Trial trial, Layout layout, Order order, Site source) {
 
         String type = order == Order.PLANNED ? "planned" : "emergency";
         String name =
                 trial.bed()
                         .groups()
-                        .order(
+                        .request(
                                 layout,
                                 source.other(),
                                 spec ->
                                         spec.put("failoverType", type)
                                                 .put("force", order == Order.CONFIRMED));
-        trial.note("order %s %s to %s".formatted(name, order, trial.name(source.other())));
+        trial.log("order %s %s to %s".formatted(name, order, trial.name(source.other())));
     }
 
     @Override

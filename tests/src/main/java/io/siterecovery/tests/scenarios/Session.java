@@ -77,7 +77,7 @@ final class Session implements AutoCloseable {
     }
 
     /** Adds a line to the transcript. */
-    void note(String text) {
+    void log(String text) {
         LocalTime now = LocalTime.now(ZoneOffset.UTC);
         transcript.println(PRECISE.format(now) + text);
         if (showsProgress) {

@@ -52,7 +52,7 @@ final class Settling {
         Map<Layout, String> found = replicas.unreplicated(bed.layouts());
         if (!found.isEmpty()) {
             for (Layout layout : replicas.reconnectThirdSite(bed.layouts())) {
-                trial.note(layout.label() + ": ran drbdsetup connect at the third site");
+                trial.log(layout.label() + ": ran drbdsetup connect at the third site");
             }
         }
         return found;
@@ -125,7 +125,7 @@ final class Settling {
     private void approve(Layout layout, Site active, JsonNode divergence) {
         String name =
                 bed.groups()
-                        .order(
+                        .request(
                                 layout,
                                 active,
                                 spec -> {
@@ -134,7 +134,7 @@ final class Settling {
                                         reprotect.set("discard", divergence.get("ids"));
                                     }
                                 });
-        trial.note("approve %s %s".formatted(name, divergence));
+        trial.log("approve %s %s".formatted(name, divergence));
         // Only a split brain has this time, and only its repair may discard acknowledged writes.
         if (divergence.hasNonNull("until")) {
             trial.shown(name, divergence);

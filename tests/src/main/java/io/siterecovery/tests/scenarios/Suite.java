@@ -70,7 +70,7 @@ final class Suite implements AutoCloseable {
         }
         Instant began = Instant.now();
         if (Verdict.violations(outcome).isEmpty()) {
-            session.note("=== " + title);
+            session.log("=== " + title);
             outcome = Trial.run(current, steps);
         }
         Verdict.of(title, began, outcome).forEach(session::print);

@@ -97,7 +97,7 @@ final class Trial {
                 trial.broken.repairWhatever().forEach(trial::failAll);
             }
         }
-        return new Outcome(bed.layouts().stream().map(trial::judge).toList(), settled);
+        return new Outcome(bed.layouts().stream().map(trial::evaluate).toList(), settled);
     }
 
     private void explain(RuntimeException cause) {
@@ -105,20 +105,20 @@ final class Trial {
             case Abandoned _ -> {}
             case Session.Interrupted _, Failure _ -> failAll(String.valueOf(cause.getMessage()));
             default -> {
-                note(Throwables.getStackTrace(cause));
+                log(Throwables.getStackTrace(cause));
                 failAll(cause.toString());
             }
         }
         unmet.forEach(
-                (layout, why) -> note("FAILED %s: %s".formatted(layout.label(), why.getLast())));
+                (layout, why) -> log("FAILED %s: %s".formatted(layout.label(), why.getLast())));
         if (!session.isInterrupted()) {
             try {
                 bed.replicas()
                         .map(replicas -> replicas.unreplicated(bed.layouts()))
                         .orElse(Map.of())
-                        .forEach((layout, state) -> note(layout.label() + ": " + state));
+                        .forEach((layout, state) -> log(layout.label() + ": " + state));
             } catch (RuntimeException e) {
-                note("the state of DRBD is unknown: " + e.getMessage());
+                log("the state of DRBD is unknown: " + e.getMessage());
             }
         }
     }
@@ -139,8 +139,8 @@ final class Trial {
         return bed.clusters().name(site);
     }
 
-    void note(String text) {
-        session.note(text);
+    void log(String text) {
+        session.log(text);
     }
 
     void inject(Fault fault) {
@@ -203,7 +203,7 @@ final class Trial {
         Map<Layout, String> left = within(session.pace().limit(), obstacles);
         left.replaceAll((_, why) -> "not " + what + ": " + why);
         abandonAt(left);
-        note(what);
+        log(what);
     }
 
     /** Returns the obstacles that are left at the limit. */
@@ -217,7 +217,7 @@ final class Trial {
                     now.forEach(
                             (layout, why) -> {
                                 if (!why.equals(last.get(layout))) {
-                                    note(
+                                    log(
                                             "  %s waits: %s"
                                                     .formatted(
                                                             layout.label(),
@@ -260,7 +260,7 @@ final class Trial {
             }
             JsonNode before = failovers.put(name, failover);
             if (Groups.hasEnded(failover) && (before == null || !Groups.hasEnded(before))) {
-                note(
+                log(
                         "%s %s: %s %s"
                                 .formatted(
                                         name,
@@ -317,7 +317,7 @@ final class Trial {
         }
     }
 
-    private Result judge(Layout layout) {
+    private Result evaluate(Layout layout) {
         List<JsonNode> all = failovers(layout);
         boolean falselyConfirmed =
                 returnedEarly.contains(layout)

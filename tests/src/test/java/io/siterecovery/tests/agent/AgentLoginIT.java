@@ -38,7 +38,7 @@ class AgentLoginIT {
     @TempDir private Path dir;
 
     @Test
-    void an_agent_is_heard_after_its_user_was_replaced() throws Exception {
+    void an_agent_reports_again_after_its_user_was_replaced() throws Exception {
         Path login = Files.createDirectory(dir.resolve("login"));
         try (TestKafka kafka = TestKafka.start(dir.resolve("kafka"));
                 DrbdWorld world = DrbdWorld.start()) {

@@ -82,7 +82,7 @@ class DrbdFactsIT {
     }
 
     @Test
-    void without_quorum_a_cut_off_replica_claims_everything_and_cannot_see_its_loss()
+    void without_quorum_a_cut_off_replica_reports_up_to_date_and_cannot_see_its_loss()
             throws IOException {
         resource(Protocol.C, Quorum.OFF, "alpha", "charlie");
         assertThat(world.open("alpha", "r0")).isEmpty();
@@ -131,7 +131,7 @@ class DrbdFactsIT {
     }
 
     @Test
-    void a_node_that_dies_falls_silent_and_its_peers_say_so() throws IOException {
+    void a_node_that_dies_stops_reporting_and_its_peers_report_the_loss() throws IOException {
         resource(Protocol.C, Quorum.MAJORITY, "alpha", "bravo", "charlie");
         assertThat(world.open("alpha", "r0")).isEmpty();
         await("alpha", state -> state.role().is(Role.PRIMARY));
@@ -166,7 +166,7 @@ class DrbdFactsIT {
     }
 
     @Test
-    void what_protocol_a_has_in_flight_is_told_and_that_it_has_arrived_too() throws IOException {
+    void protocol_a_reports_writes_in_flight_and_their_arrival() throws IOException {
         resource(Protocol.A, Quorum.OFF, "alpha", "charlie");
         assertThat(world.open("alpha", "r0")).isEmpty();
         await("alpha", state -> inFlight(state) > 0);
@@ -200,7 +200,7 @@ class DrbdFactsIT {
                     await(node, s -> s.peers().stream().allMatch(p -> connected(s, p.name())));
             assertThat(first.peers()).hasSize(nodes.length - 1);
         }
-        assertThat(view.lastBeat(nodes[0]).orElseThrow().versions())
+        assertThat(view.lastHeartbeat(nodes[0]).orElseThrow().versions())
                 .containsKeys("drbd-utils", "drbd-kernel");
     }
 

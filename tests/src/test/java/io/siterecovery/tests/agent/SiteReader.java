@@ -40,7 +40,7 @@ final class SiteReader implements AutoCloseable {
     private final TenantView view = new TenantView(change -> {});
     private final Map<String, AgentProgress> agents = new HashMap<>();
     private final Map<String, RoutedBeat> heartbeats = new TreeMap<>();
-    private final Map<String, AgentBeat> lastBeats = new HashMap<>();
+    private final Map<String, AgentBeat> lastHeartbeats = new HashMap<>();
 
     SiteReader(Map<String, String> client, String siteId) {
         this.siteId = siteId;
@@ -65,9 +65,9 @@ final class SiteReader implements AutoCloseable {
                 .findFirst();
     }
 
-    Optional<AgentBeat> lastBeat(String node) {
+    Optional<AgentBeat> lastHeartbeat(String node) {
         read();
-        return Optional.ofNullable(lastBeats.get(node));
+        return Optional.ofNullable(lastHeartbeats.get(node));
     }
 
     private NodeReport report(RoutedDrbdState routed) {
@@ -99,19 +99,19 @@ final class SiteReader implements AutoCloseable {
                 }
                 continue;
             }
-            Record said = decode(record);
-            if (said instanceof DrbdResourceState state) {
+            Record reported = decode(record);
+            if (reported instanceof DrbdResourceState state) {
                 progress.recordRead(state.incarnation(), state.sequence());
                 view.applyDrbd(
                         CLUSTER,
                         key[0],
                         key[1],
                         new RoutedDrbdState(CLUSTER, siteId, record.offset(), appended, state));
-            } else if (said instanceof AgentBeat heartbeat) {
+            } else if (reported instanceof AgentBeat heartbeat) {
                 // Not live: of a tombstone's place its id tells, which is not read here.
                 heartbeats.put(
                         key[0], progress.heartbeat(heartbeat, record.offset(), appended, false));
-                lastBeats.put(key[0], heartbeat);
+                lastHeartbeats.put(key[0], heartbeat);
                 view.applyHeartbeats(new RoutedBeats(CLUSTER, siteId, heartbeats));
             }
         }

@@ -36,7 +36,7 @@ class BordersTest {
     };
 
     @ArchTest
-    static void every_module_is_looked_at(JavaClasses all) {
+    static void every_module_is_checked(JavaClasses all) {
         for (String module :
                 new String[] {
                     "events",

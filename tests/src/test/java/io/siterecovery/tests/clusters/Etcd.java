@@ -56,10 +56,10 @@ record Etcd(String clients, String peers) {
                 HttpRequest.newBuilder(URI.create(clients + "/v3/kv/put"))
                         .POST(BodyPublishers.ofString("{\"key\": \"YnVtcA==\"}"))
                         .build();
-        String answer = HTTP.send(put, BodyHandlers.ofString()).body();
-        long revision = JSON.readTree(answer).at("/header/revision").asLong();
+        String response = HTTP.send(put, BodyHandlers.ofString()).body();
+        long revision = JSON.readTree(response).at("/header/revision").asLong();
         if (revision == 0) {
-            throw new IOException(answer);
+            throw new IOException(response);
         }
         return revision;
     }

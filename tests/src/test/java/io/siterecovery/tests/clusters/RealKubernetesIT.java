@@ -83,8 +83,9 @@ class RealKubernetesIT {
 
     @Test
     @Order(1)
-    void a_quorum_cluster_from_before_the_last_move_freezes_the_group_until_a_person_acts()
-            throws Exception {
+    void
+            a_quorum_cluster_restored_from_before_the_last_failover_freezes_the_group_until_a_user_acts()
+                    throws Exception {
         RealCluster quorum = clusters.getLast();
         quorum.snapshot();
         move("away", "dr");
@@ -140,21 +141,21 @@ class RealKubernetesIT {
         kubectl("quorum", "wait --for=condition=Ready --timeout=120s recoveryplan/shop -n dr-prod");
 
         String run = "recoveryrun/shop-1 -n dr-prod";
-        kubectl("quorum", order("RecoveryRun", "admin", "plan: shop, targetCluster: dr"));
+        kubectl("quorum", request("RecoveryRun", "admin", "plan: shop, targetCluster: dr"));
         waitFor("quorum", run, "{.status.phase}", "Waiting");
         String approval =
                 "run: shop-1, runUid: %s, step: dba, attempt: 1, action: Approve"
                         .formatted(
                                 kubectl("quorum", "get " + run + " -o jsonpath={.metadata.uid}"));
-        assertThatThrownBy(() -> kubectl("quorum", order("RecoveryDecision", "dba", approval)))
+        assertThatThrownBy(() -> kubectl("quorum", request("RecoveryDecision", "dba", approval)))
                 .hasMessageContaining("ordered-by");
-        kubectl("quorum", order("RecoveryDecision", "admin", approval));
+        kubectl("quorum", request("RecoveryDecision", "admin", approval));
 
         String result = "{.status.result} {.status.decisions[0].user}";
         waitFor("quorum", run, result, "Verified admin");
     }
 
-    private static String order(String kind, String user, String spec) {
+    private static String request(String kind, String user, String spec) {
         return """
                 create -n dr-prod -f - <<EOF
                 apiVersion: siterecovery.trilio.io/v1alpha1

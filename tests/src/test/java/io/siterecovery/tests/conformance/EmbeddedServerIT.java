@@ -48,7 +48,7 @@ class EmbeddedServerIT {
     }
 
     @Test
-    void writes_down_who_wrote_what() throws Exception {
+    void records_the_author_of_each_write() throws Exception {
         String maps = t.maps("history");
         t.api().post(maps, map("a", ",\"finalizers\":[\"x/y\"]"));
         t.api().delete(maps + "/a");
@@ -158,10 +158,10 @@ class EmbeddedServerIT {
         var faults = embedded.server().faults();
         for (int code : List.of(429, 500, 503)) {
             faults.add(new Match("create", "configmaps"), new Fault.Refusal(code), 1);
-            RawApi.Answer answer = t.api().post(maps, map("a", ""));
-            assertThat(answer.code()).isEqualTo(code);
-            assertThat(answer.json().path("kind").asText()).isEqualTo("Status");
-            assertThat(answer.header("Retry-After")).isEqualTo(code == 500 ? "" : "1");
+            RawApi.Answer response = t.api().post(maps, map("a", ""));
+            assertThat(response.code()).isEqualTo(code);
+            assertThat(response.json().path("kind").asText()).isEqualTo("Status");
+            assertThat(response.header("Retry-After")).isEqualTo(code == 500 ? "" : "1");
         }
         faults.add(new Match("create", "configmaps"), new Fault.TimeoutBefore(), 1);
         assertThat(t.api().post(maps, map("a", "")).code()).isEqualTo(504);
@@ -226,7 +226,7 @@ class EmbeddedServerIT {
 
     /** Otherwise an interrupted request would count as one without credentials. */
     @Test
-    void who_hangs_up_before_the_answer_is_still_known_by_name() throws Exception {
+    void a_client_that_disconnects_before_the_response_is_still_identified() throws Exception {
         String maps = t.maps("hurried");
         RawApi doomed = t.over(HttpClient.Version.HTTP_2);
         WatchReader watch = new WatchReader(doomed, maps + "?watch=true");

@@ -68,8 +68,8 @@ class FenceGuardIT {
         assertThat(human.get(NAMESPACE).code()).isEqualTo(404);
     }
 
-    private static void made(RawApi.Answer answer) {
-        assertThat(answer.code()).as(answer.text()).isEqualTo(201);
+    private static void made(RawApi.Answer response) {
+        assertThat(response.code()).as(response.text()).isEqualTo(201);
     }
 
     private RawApi as(String user) throws Exception {

@@ -36,7 +36,7 @@ class InformerIT {
             informer.start();
             write(client, "before", "1");
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(seen(informer)).containsKey("before"));
+                    .untilAsserted(() -> assertThat(observed(informer)).containsKey("before"));
             int port = cluster.server().port();
 
             cluster.server().stop();
@@ -51,7 +51,7 @@ class InformerIT {
             await().atMost(TIMEOUT)
                     .untilAsserted(
                             () ->
-                                    assertThat(seen(informer))
+                                    assertThat(observed(informer))
                                             .isEqualTo(Map.of("before", "2", "after", "1")));
             informer.close();
         }
@@ -103,11 +103,11 @@ class InformerIT {
         return client.resource(map).createOr(existing -> existing.update());
     }
 
-    private static Map<String, String> seen(SharedIndexInformer<ConfigMap> informer) {
-        Map<String, String> seen = new TreeMap<>();
+    private static Map<String, String> observed(SharedIndexInformer<ConfigMap> informer) {
+        Map<String, String> observed = new TreeMap<>();
         informer.getStore()
                 .list()
-                .forEach(m -> seen.put(m.getMetadata().getName(), m.getData().get("v")));
-        return seen;
+                .forEach(m -> observed.put(m.getMetadata().getName(), m.getData().get("v")));
+        return observed;
     }
 }

@@ -88,14 +88,14 @@ class MalformedRequestsIT {
     }
 
     private static String fault(Target t, Wrong wrong) throws Exception {
-        RawApi.Answer answer =
+        RawApi.Answer response =
                 t.api().write(wrong.method, wrong.path, wrong.type, wrong.body.getBytes());
-        JsonNode status = answer.json();
+        JsonNode status = response.json();
         boolean right =
-                answer.code() >= 400
-                        && answer.code() < 500
+                response.code() >= 400
+                        && response.code() < 500
                         && status.path("kind").asText().equals("Status")
-                        && status.path("code").asInt() == answer.code();
+                        && status.path("code").asInt() == response.code();
         String body = wrong.body.toString();
         return right
                 ? ""
@@ -105,8 +105,9 @@ class MalformedRequestsIT {
                                 wrong.path,
                                 wrong.type,
                                 body.substring(0, Math.min(300, body.length())),
-                                answer.code(),
-                                answer.text().substring(0, Math.min(300, answer.text().length())));
+                                response.code(),
+                                response.text()
+                                        .substring(0, Math.min(300, response.text().length())));
     }
 
     private static Wrong wrong(Random random, Target t, String maps, String widgets) {

@@ -131,9 +131,11 @@ record StartGuardRows(Target target, String namespace) {
     private void isDenied(String vm, String why) {
         eventually(
                 () -> {
-                    for (RawApi.Answer answer : starts(vm)) {
-                        assertThat(answer.code()).as("%s: %s", vm, answer.text()).isEqualTo(403);
-                        assertThat(answer.text()).contains(why);
+                    for (RawApi.Answer response : starts(vm)) {
+                        assertThat(response.code())
+                                .as("%s: %s", vm, response.text())
+                                .isEqualTo(403);
+                        assertThat(response.text()).contains(why);
                     }
                 });
     }
@@ -141,8 +143,10 @@ record StartGuardRows(Target target, String namespace) {
     private void isAllowed(String vm) {
         eventually(
                 () -> {
-                    for (RawApi.Answer answer : starts(vm)) {
-                        assertThat(answer.code()).as("%s: %s", vm, answer.text()).isIn(200, 201);
+                    for (RawApi.Answer response : starts(vm)) {
+                        assertThat(response.code())
+                                .as("%s: %s", vm, response.text())
+                                .isIn(200, 201);
                     }
                 });
     }
@@ -197,8 +201,8 @@ record StartGuardRows(Target target, String namespace) {
     }
 
     private void patch(String path, String patch) throws Exception {
-        RawApi.Answer answer = target.api().patch(path, "merge", patch);
-        assertThat(answer.code()).as(answer.text()).isEqualTo(200);
+        RawApi.Answer response = target.api().patch(path, "merge", patch);
+        assertThat(response.code()).as(response.text()).isEqualTo(200);
     }
 
     private String node(String name) {

@@ -90,12 +90,12 @@ class EventsIT {
                 "--from-literal=user=" + prefix + "reader",
                 "--from-literal=password=" + PASSWORD);
         step("Closing");
-        say(
+        emit(
                 TenantTopic.CLUSTERS,
                 EventType.REACHABILITY,
                 "cluster1",
                 new ReachabilityFact(true, true, Instant.EPOCH, "site", ""));
-        say(TenantTopic.CLUSTERS, EventType.NODE, "cluster1/Node//worker-9", null);
+        emit(TenantTopic.CLUSTERS, EventType.NODE, "cluster1/Node//worker-9", null);
         step("Completed");
     }
 
@@ -149,7 +149,7 @@ class EventsIT {
         try {
             for (int i = 0; i < 20; i++) {
                 int lines = i;
-                say(TenantTopic.DRBD, EventType.NODE, "cluster1/worker-1/r" + i, null);
+                emit(TenantTopic.DRBD, EventType.NODE, "cluster1/worker-1/r" + i, null);
                 await().atMost(Duration.ofSeconds(30))
                         .pollInterval(Duration.ofMillis(20))
                         .until(() -> Files.readAllLines(out).size() > lines);
@@ -165,7 +165,7 @@ class EventsIT {
     }
 
     @Test
-    void what_the_reader_may_not_see_or_cannot_log_in_to_is_told_in_a_line() throws Exception {
+    void a_denied_read_or_a_failed_login_is_reported_in_one_line() throws Exception {
         Ended other = run(options("staging", "--topic", "operations"));
         assertThat(other.error())
                 .startsWith(
@@ -185,7 +185,7 @@ class EventsIT {
     }
 
     @Test
-    void a_deployment_without_the_secret_is_told_by_kubectl() throws Exception {
+    void a_deployment_without_the_secret_is_reported_by_kubectl() throws Exception {
         Ended ended = run("staging", "--kubeconfig", dir.resolve("kubeconfig").toString());
         assertThat(ended.error())
                 .startsWith("bin/events: kubectl: ")
@@ -194,7 +194,7 @@ class EventsIT {
     }
 
     private static void step(String step) throws Exception {
-        say(
+        emit(
                 TenantTopic.OPERATIONS,
                 EventType.OPERATION_STEP,
                 "production/web",
@@ -210,7 +210,7 @@ class EventsIT {
                         Map.of()));
     }
 
-    private static void say(TenantTopic topic, EventType type, String key, @Nullable Record data)
+    private static void emit(TenantTopic topic, EventType type, String key, @Nullable Record data)
             throws Exception {
         var record =
                 new ProducerRecord<>(

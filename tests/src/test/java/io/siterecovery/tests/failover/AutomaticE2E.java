@@ -27,7 +27,7 @@ class AutomaticE2E {
     private static final Duration CUT_OFF = Duration.ofMinutes(10);
 
     @Test
-    void one_lost_site_is_left_after_the_delay_and_silence_all_around_is_waited_out() {
+    void one_lost_site_fails_over_after_the_delay_and_two_unreachable_sites_do_not() {
         try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
             in.quorum.ok(
                     "patch",
@@ -50,7 +50,7 @@ class AutomaticE2E {
                                     assertThat(zone(in))
                                             .contains("the status of cluster1 is unknown"));
             last(CUT_OFF);
-            assertThat(orders(in)).isEmpty();
+            assertThat(requests(in)).isEmpty();
             in.world.reach("cluster1");
             in.world.reach("cluster2");
             healthy(in.primary, NAMESPACE, GROUP);
@@ -59,7 +59,7 @@ class AutomaticE2E {
             await().atMost(DELAY.plusSeconds(60))
                     .untilAsserted(
                             () -> assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running"));
-            assertThat(orders(in)).startsWith("auto-production.web-tier-");
+            assertThat(requests(in)).startsWith("auto-production.web-tier-");
             assertThat(in.world.drbd().doubleUses()).isEmpty();
         }
     }
@@ -68,7 +68,7 @@ class AutomaticE2E {
         return in.quorum.ok("describe", "protectionzone", "prod", "-n", "dr-prod");
     }
 
-    private static String orders(FailoverWorld in) {
+    private static String requests(FailoverWorld in) {
         return in.quorum.ok(
                 "get", "failovers", "-n", "dr-prod", "-o", "jsonpath={.items[*].metadata.name}");
     }

@@ -45,7 +45,7 @@ class CancelE2E {
     @Test
     void a_dry_run_says_what_would_be_and_changes_nothing() {
         String ownership = ownership();
-        in.primary.apply(order("tried-out") + "  dryRun: true\n");
+        in.primary.apply(request("tried-out") + "  dryRun: true\n");
         completes(in.primary, NAMESPACE, "tried-out");
         assertThat(field("failover", "tried-out", "{.status.message}"))
                 .startsWith(
@@ -102,7 +102,7 @@ class CancelE2E {
         in.at(
                 "Closing|StoppingVMs",
                 "cluster2.default." + name,
-                () -> in.dr.apply(order(name)),
+                () -> in.dr.apply(request(name)),
                 () -> in.world.apiServer("cluster1").stop());
         try {
             what.run();
@@ -119,7 +119,7 @@ class CancelE2E {
         }
     }
 
-    private static String order(String name) {
+    private static String request(String name) {
         return failover(CANONICAL, NAMESPACE, name, GROUP, "dr");
     }
 

@@ -23,7 +23,7 @@ final class CopyIsolation {
      * @param production names of its DRBD resources
      */
     static CopyIsolation on(KubernetesApiServer cluster, long sinceNanos, Set<String> production) {
-        CopyIsolation seen = new CopyIsolation();
+        CopyIsolation observed = new CopyIsolation();
         Map<String, Map<String, JsonNode>> policies = new HashMap<>();
         for (HistoryEntry entry : cluster.history()) {
             Map<String, JsonNode> here =
@@ -37,13 +37,13 @@ final class CopyIsolation {
                 }
                 case "virtualmachines.kubevirt.io", "persistentvolumes" -> {
                     if (entry.nanoTime() > sinceNanos && !entry.verb().equals("delete")) {
-                        seen.look(entry, here.values(), production);
+                        observed.look(entry, here.values(), production);
                     }
                 }
                 default -> {}
             }
         }
-        return seen;
+        return observed;
     }
 
     private void look(HistoryEntry entry, Collection<JsonNode> policies, Set<String> production) {

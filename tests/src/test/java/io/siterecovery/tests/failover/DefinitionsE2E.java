@@ -66,12 +66,12 @@ class DefinitionsE2E {
     }
 
     @Test
-    void definitions_follow_what_runs_to_and_fro_and_drift_is_mended() {
+    void definitions_follow_the_active_site_and_drift_is_repaired() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-1", "group-1-vm-1", "group-1-vm-2"));
         healthy(in.primary, NAMESPACE, "group-1");
-        said(in.primary, "group-1", "Synced", "True Copied 6 resources are synced to cluster2");
-        said(in.primary, "group-1", "ReadyForFailover", "True Ready");
-        said(in.dr, "group-1", "ValidationFailed", "False Valid");
+        reported(in.primary, "group-1", "Synced", "True Copied 6 resources are synced to cluster2");
+        reported(in.primary, "group-1", "ReadyForFailover", "True Ready");
+        reported(in.dr, "group-1", "ValidationFailed", "False Valid");
         String disk = "group-1-vm-1-disk";
         becomes(
                 in.dr,
@@ -91,10 +91,10 @@ class DefinitionsE2E {
         completes(in.primary, NAMESPACE, "there");
         memory(in.dr, "group-1-vm-1", "3Gi");
         becomes(in.primary, "vm", "group-1-vm-1", MEMORY, "3Gi");
-        said(in.primary, "group-1", "ReadyForFailover", "estimate: ");
+        reported(in.primary, "group-1", "ReadyForFailover", "estimate: ");
 
         comesBack(in.primary, "pvc", "group-1-vm-1-disk");
-        said(in.dr, "group-1", "ReadyForFailover", "True Ready");
+        reported(in.dr, "group-1", "ReadyForFailover", "True Ready");
         in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "group-1", "primary"));
         completes(in.dr, NAMESPACE, "back");
         assertThat(field(in.primary, "pvc", "group-1-vm-1-disk", "{.spec.volumeName}"))
@@ -103,7 +103,7 @@ class DefinitionsE2E {
     }
 
     @Test
-    void what_vms_refer_to_comes_along_and_what_cannot_is_named() {
+    void referenced_objects_are_synced_or_named() {
         in.primary.ok("create", "secret", "generic", "keys", "--from-literal=a=b", "-n", NAMESPACE);
         add(
                 "group-2-vm-1",
@@ -113,17 +113,17 @@ class DefinitionsE2E {
                 {"name": "scratch", "emptyDisk": {"capacity": "1Gi"}}
                 """);
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-2", "group-2-vm-1", "group-2-vm-2"));
-        said(
+        reported(
                 in.primary,
                 "group-2",
                 "Synced",
                 "False NotCopied cluster2: ConfigMap absent does not exist on cluster1");
-        said(in.primary, "group-2", "ReadyForFailover", "False DefinitionsMissing");
+        reported(in.primary, "group-2", "ReadyForFailover", "False DefinitionsMissing");
         assertThat(field(in.dr, "secret", "keys", "{.data.a}")).isEqualTo("Yg==");
         assertThat(field(in.primary, "pg", "group-2", "{.status.warnings}"))
                 .contains("scratch (emptyDisk) cannot be replicated");
         in.primary.ok("create", "configmap", "absent", "--from-literal=a=b", "-n", NAMESPACE);
-        said(in.primary, "group-2", "Synced", "True Copied");
+        reported(in.primary, "group-2", "Synced", "True Copied");
         in.primary.ok(
                 "patch",
                 "secret",
@@ -137,7 +137,7 @@ class DefinitionsE2E {
     }
 
     @Test
-    void drift_is_only_told_where_the_group_wishes_so_and_strangers_are_left_alone() {
+    void drift_is_only_reported_if_the_group_asks_for_that_and_foreign_objects_are_unchanged() {
         in.dr.apply(
                 in.primary
                         .ok("get", "vm", "group-3-vm-1", "-n", NAMESPACE, "-o", "yaml")
@@ -150,7 +150,7 @@ class DefinitionsE2E {
         in.primary.apply(
                 group(CANONICAL, NAMESPACE, "group-3", "group-3-vm-1", "group-3-vm-2")
                         .replace("spec:\n", "spec:\n  driftPolicy: Report\n"));
-        said(
+        reported(
                 in.primary,
                 "group-3",
                 "Synced",
@@ -163,7 +163,7 @@ class DefinitionsE2E {
                 "-n",
                 NAMESPACE,
                 "siterecovery.trilio.io/adopt=true");
-        said(in.primary, "group-3", "Synced", "False Drifted");
+        reported(in.primary, "group-3", "Synced", "False Drifted");
         assertThat(field(in.dr, "vm", "group-3-vm-1", MEMORY)).isEqualTo("5Gi");
         in.primary.ok(
                 "patch",
@@ -175,18 +175,18 @@ class DefinitionsE2E {
                 "-p",
                 "{\"spec\": {\"driftPolicy\": \"Mend\"}}");
         becomes(in.dr, "vm", "group-3-vm-1", MEMORY, "1Gi");
-        said(in.primary, "group-3", "Synced", "True Copied");
+        reported(in.primary, "group-3", "Synced", "True Copied");
     }
 
     @Test
-    void what_somebody_deletes_at_the_other_site_is_back_in_a_moment() {
+    void an_object_deleted_at_the_standby_site_is_recreated() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-4", "group-4-vm-1", "group-4-vm-2"));
-        said(in.primary, "group-4", "Synced", "True Copied");
+        reported(in.primary, "group-4", "Synced", "True Copied");
         String volume = field(in.primary, "pvc", "group-4-vm-1-disk", "{.spec.volumeName}");
         comesBack(in.dr, "pv", volume);
         comesBack(in.dr, "pvc", "group-4-vm-1-disk");
         comesBack(in.dr, "vm", "group-4-vm-1");
-        said(in.primary, "group-4", "ReadyForFailover", "True Ready");
+        reported(in.primary, "group-4", "ReadyForFailover", "True Ready");
 
         String size = "{.spec.resources.requests.storage}";
         in.primary.ok(
@@ -199,13 +199,13 @@ class DefinitionsE2E {
                 "-p",
                 "{\"spec\": {\"resources\": {\"requests\": {\"storage\": \"77Gi\"}}}}");
         becomes(in.dr, "pvc", "group-4-vm-1-disk", size, "77Gi");
-        said(in.primary, "group-4", "Synced", "True Copied");
+        reported(in.primary, "group-4", "Synced", "True Copied");
     }
 
     @Test
     void a_vm_that_is_taken_out_leaves_nothing_of_ours_behind() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-5", "group-5-vm-1", "group-5-vm-2"));
-        said(in.primary, "group-5", "Synced", "True Copied 6 resources are synced to cluster2");
+        reported(in.primary, "group-5", "Synced", "True Copied 6 resources are synced to cluster2");
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-5", "group-5-vm-1"));
         for (String object : new String[] {"vm/group-5-vm-2", "pvc/group-5-vm-2-disk"}) {
             await().atMost(TIMEOUT)
@@ -220,11 +220,11 @@ class DefinitionsE2E {
         becomes(in.dr, "cm", "site-recovery-fence", "{.data.group-5-vm-2}", "");
         assertThat(field(in.primary, "vmi", "group-5-vm-2", "{.status.phase}"))
                 .isEqualTo("Running");
-        said(in.primary, "group-5", "Synced", "True Copied 3 resources are synced to cluster2");
+        reported(in.primary, "group-5", "Synced", "True Copied 3 resources are synced to cluster2");
     }
 
     @Test
-    void two_hundred_odd_groups_are_refused_or_told_by_path_and_nothing_is_copied() {
+    void two_hundred_odd_groups_are_refused_or_reported_by_path_and_nothing_is_copied() {
         String copied = in.dr.ok("get", "vm,pvc", "-n", "staging", "-o", "name");
         String machines = OddGroups.text(OddGroups.machines("staging"));
         in.primary.feed(machines, "create", "--validate=false", "-f", "-");
@@ -279,7 +279,7 @@ class DefinitionsE2E {
     void odd_changes_of_a_vm_that_runs_arrive_whole_or_not_at_all() {
         String vm = "app-server-1";
         in.primary.apply(group(CANONICAL, NAMESPACE, "odd-changes", vm));
-        said(in.primary, "odd-changes", "Synced", "True Copied");
+        reported(in.primary, "odd-changes", "Synced", "True Copied");
         OddGroups.changes(vm + "-disk")
                 .forEach(
                         (what, change) -> {
@@ -297,7 +297,7 @@ class DefinitionsE2E {
                 """
                 {"spec": {"template": {"spec": {"hostname": "refused", "subdomain": "too"}}}}
                 """);
-        said(in.primary, "odd-changes", "Synced", "not on this site");
+        reported(in.primary, "odd-changes", "Synced", "not on this site");
         assertThat(template(in.dr, vm)).isEqualTo(before);
         assertThat(field(in.primary, "vmi", vm, "{.status.phase}")).isEqualTo("Running");
     }
@@ -320,11 +320,11 @@ class DefinitionsE2E {
         String volumes = "{.spec.template.spec.volumes[*].name}";
         String logs = "{\"name\": \"logs\", \"persistentVolumeClaim\": {\"claimName\": \"logs\"}}";
         in.primary.apply(both);
-        said(in.primary, "front", "ReadyForFailover", "True Ready");
+        reported(in.primary, "front", "ReadyForFailover", "True Ready");
 
         add("web-vm-1", logs);
-        said(in.primary, "front", "Synced", "web-vm-1 keeps its previous definition");
-        said(in.primary, "front", "ReadyForEmergency", "True");
+        reported(in.primary, "front", "Synced", "web-vm-1 keeps its previous definition");
+        reported(in.primary, "front", "ReadyForEmergency", "True");
         in.primary.apply(
                 """
                 apiVersion: v1
@@ -337,25 +337,25 @@ class DefinitionsE2E {
                   resources: {requests: {storage: 1Gi}}
                 """
                         .formatted(NAMESPACE));
-        said(in.primary, "front", "Synced", "True Copied");
-        said(in.primary, "front", "ReadyForFailover", "PVC logs is not bound yet");
+        reported(in.primary, "front", "Synced", "True Copied");
+        reported(in.primary, "front", "ReadyForFailover", "PVC logs is not bound yet");
         in.primary.apply(failover(CANONICAL, NAMESPACE, "front-out", "front", "dr"));
         completes(in.primary, NAMESPACE, "front-out");
         assertThat(field(in.dr, "vm", "web-vm-1", volumes)).isEqualTo("root");
 
         String guest = field(in.dr, "vmi", "web-vm-2", "{.metadata.uid}");
         in.primary.apply(group(CANONICAL, NAMESPACE, "front", "web-vm-1"));
-        said(in.dr, "front", "Synced", "True Copied 3 resources");
+        reported(in.dr, "front", "Synced", "True Copied 3 resources");
         in.primary.apply(failover(CANONICAL, NAMESPACE, "front-home", "front", "primary"));
         completes(in.primary, NAMESPACE, "front-home");
         becomes(in.dr, "vm", "web-vm-1", volumes, "root logs");
 
         in.primary.apply(both);
-        said(in.primary, "front", "ValidationFailed", "web-vm-2 runs on the standby site");
-        said(in.primary, "front", "ReadyForFailover", "True Ready");
+        reported(in.primary, "front", "ValidationFailed", "web-vm-2 runs on the standby site");
+        reported(in.primary, "front", "ReadyForFailover", "True Ready");
         in.primary.apply(failover(CANONICAL, NAMESPACE, "front-again", "front", "dr"));
         completes(in.primary, NAMESPACE, "front-again");
-        said(in.dr, "front", "Synced", "True Copied 8 resources");
+        reported(in.dr, "front", "Synced", "True Copied 8 resources");
         assertThat(field(in.dr, "vmi", "web-vm-2", "{.metadata.uid}")).isEqualTo(guest);
 
         in.dr.ok(
@@ -370,7 +370,7 @@ class DefinitionsE2E {
                 [{"op": "add", "path": "/spec/template/spec/volumes/-",
                   "value": {"name": "typo", "persistentVolumeClaim": {"claimName": "typo"}}}]
                 """);
-        said(in.dr, "front", "Synced", "web-vm-2 keeps its previous definition");
+        reported(in.dr, "front", "Synced", "web-vm-2 keeps its previous definition");
         in.dr.apply(
                 failover(CANONICAL, NAMESPACE, "front-now", "front", "primary")
                         .replace("planned", "emergency"));
@@ -384,10 +384,10 @@ class DefinitionsE2E {
         String volumes = "{.spec.template.spec.volumes[*].name}";
         String disk = "{\"name\": \"%1$s\", \"persistentVolumeClaim\": {\"claimName\": \"%1$s\"}}";
         in.primary.apply(group(CANONICAL, NAMESPACE, "edited", vm));
-        said(in.primary, "edited", "ReadyForFailover", "True Ready");
+        reported(in.primary, "edited", "ReadyForFailover", "True Ready");
 
         change(vm, "{\"spec\": {\"template\": {\"spec\": {\"nodeSelector\": {\"rack\": \"a\"}}}}}");
-        said(in.primary, "edited", "Synced", "requires a node with labels rack=a");
+        reported(in.primary, "edited", "Synced", "requires a node with labels rack=a");
         in.primary.apply(failover(CANONICAL, NAMESPACE, "edited-planned", "edited", "dr"));
         assertThat(FailoverWorld.refusal(in.primary, NAMESPACE, "edited-planned"))
                 .contains("keeps its previous definition");
@@ -399,8 +399,8 @@ class DefinitionsE2E {
                 () -> {
                     add(vm, disk.formatted("first"));
                     becomes(in.dr, "pvc", "first", "{.metadata.name}", "first");
-                    said(in.primary, "edited", "ReadyForEmergency", "DataAtRisk");
-                    said(in.primary, "edited", "Synced", "can use PersistentVolumeClaim first");
+                    reported(in.primary, "edited", "ReadyForEmergency", "DataAtRisk");
+                    reported(in.primary, "edited", "Synced", "can use PersistentVolumeClaim first");
                 });
         becomes(in.dr, "vm", vm, volumes, "root first");
 
@@ -410,13 +410,13 @@ class DefinitionsE2E {
                     add(vm, disk.formatted("first") + ", " + disk.formatted("second"));
                     becomes(in.dr, "pvc", "second", "{.metadata.name}", "second");
                     memory(in.primary, vm, "900Ti");
-                    said(in.primary, "edited", "Synced", "no node has room");
+                    reported(in.primary, "edited", "Synced", "no node has room");
                     in.dr.apply(FailoverWorld.emergency(NAMESPACE, "edited-now", "edited", false));
                     completes(in.dr, NAMESPACE, "edited-now");
                 });
         becomes(in.dr, "vmi", vm, "{.status.phase}", "Running");
         assertThat(field(in.dr, "vm", vm, volumes)).isEqualTo("root first");
-        said(in.dr, "edited", "Synced", "was changed at both sites");
+        reported(in.dr, "edited", "Synced", "was changed at both sites");
         assertThat(field(in.primary, "vm", vm, MEMORY)).isEqualTo("900Ti");
     }
 
@@ -532,7 +532,7 @@ class DefinitionsE2E {
                 .untilAsserted(() -> assertThat(field(cluster, kind, name, path)).isEqualTo(value));
     }
 
-    private static void said(Kubectl cluster, String group, String condition, String sentence) {
+    private static void reported(Kubectl cluster, String group, String condition, String sentence) {
         String path =
                 "{range .status.conditions[?(@.type==\"%s\")]}{.status} {.reason} {.message}{end}"
                         .formatted(condition);

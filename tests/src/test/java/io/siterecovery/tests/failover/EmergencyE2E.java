@@ -51,7 +51,7 @@ class EmergencyE2E {
             """;
 
     @Test
-    void without_a_quorum_only_a_humans_word_moves_it_and_what_returns_is_stopped() {
+    void without_a_quorum_it_needs_a_confirmation_and_returning_vms_are_stopped() {
         try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withoutQuorum)) {
             protect(in);
             in.world.drbd().oneMissesSplitBrain();
@@ -145,7 +145,7 @@ class EmergencyE2E {
     }
 
     @Test
-    void a_quorum_at_the_other_site_moves_it_without_a_humans_word_and_without_loss() {
+    void with_a_quorum_at_the_other_site_it_fails_over_without_confirmation_or_loss() {
         try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
             protect(in);
             in.world.apiServer("cluster1").stop();
@@ -242,9 +242,9 @@ class EmergencyE2E {
                             command[0] = printed.find() ? printed.group(1) : "";
                             return !command[0].isEmpty();
                         });
-        Kubectl.Answer answer = pgctl.type(command[0] + " --yes");
-        assertThat(answer.code()).as(answer.text()).isZero();
-        assertThat(answer.text())
+        Kubectl.Answer result = pgctl.type(command[0] + " --yes");
+        assertThat(result.code()).as(result.text()).isZero();
+        assertThat(result.text())
                 .contains("✓ " + NAMESPACE + "/" + GROUP + " is running on cluster2")
                 .contains("Data loss: none");
         await().atMost(TIMEOUT)

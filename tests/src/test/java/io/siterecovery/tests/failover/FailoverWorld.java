@@ -113,7 +113,7 @@ final class FailoverWorld implements AutoCloseable {
     }
 
     /** A group in {@code dr-<d>}, which names the namespace of its VMs. */
-    static String hubGroup(String quorum, String name, String namespace, String... vms) {
+    static String quorumGroup(String quorum, String name, String namespace, String... vms) {
         return group(CANONICAL, quorum, name, "      namespace: " + namespace + "\n", List.of(vms));
     }
 
@@ -168,7 +168,7 @@ final class FailoverWorld implements AutoCloseable {
                 .until(() -> cluster.run("get", "pg", group, "-n", namespace).code() == 0);
         for (String field :
                 List.of("state=Active", "replicationHealth=Healthy", "currentState=running")) {
-            Kubectl.Answer answer =
+            Kubectl.Answer result =
                     cluster.run(
                             "wait",
                             "--for=jsonpath={.status." + field.replace("=", "}="),
@@ -176,12 +176,12 @@ final class FailoverWorld implements AutoCloseable {
                             "-n",
                             namespace,
                             "--timeout=300s");
-            succeeded(answer, cluster, "pg", namespace, group);
+            succeeded(result, cluster, "pg", namespace, group);
         }
     }
 
     static void completes(Kubectl cluster, String namespace, String failover) {
-        Kubectl.Answer answer =
+        Kubectl.Answer result =
                 cluster.run(
                         "wait",
                         "--for=jsonpath={.status.state}=Completed",
@@ -189,15 +189,15 @@ final class FailoverWorld implements AutoCloseable {
                         "-n",
                         namespace,
                         "--timeout=300s");
-        succeeded(answer, cluster, "failover", namespace, failover);
+        succeeded(result, cluster, "failover", namespace, failover);
     }
 
     private static void succeeded(
-            Kubectl.Answer answer, Kubectl cluster, String kind, String namespace, String name) {
-        assertThat(answer.code())
+            Kubectl.Answer result, Kubectl cluster, String kind, String namespace, String name) {
+        assertThat(result.code())
                 .as(
                         "%s: %s",
-                        answer.text(),
+                        result.text(),
                         cluster.run("get", kind, name, "-n", namespace, "-o", "yaml").text())
                 .isZero();
     }
@@ -219,7 +219,7 @@ final class FailoverWorld implements AutoCloseable {
      * Orders an operation, runs an action as soon as the operation reaches a step (which may last
      * only a moment), and returns.
      */
-    void at(String step, String operation, Runnable order, Runnable then) {
+    void at(String step, String operation, Runnable request, Runnable then) {
         String[] words = {
             "get",
             "failover",
@@ -233,7 +233,7 @@ final class FailoverWorld implements AutoCloseable {
         try (Kubectl.Printing steps = quorum.start(words)) {
             // Logged when the server has begun the watch: no step is missed from then on.
             steps.until(".*watch=true.*200 OK.*", TIMEOUT);
-            order.run();
+            request.run();
             steps.until(".*\\b" + operation + " (" + step + ")", TIMEOUT);
             then.run();
         }

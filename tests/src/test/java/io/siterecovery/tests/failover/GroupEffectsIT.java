@@ -115,20 +115,20 @@ class GroupEffectsIT {
     }
 
     @Test
-    void a_wish_about_vms_that_are_fenced_otherwise_meanwhile_is_dropped() {
+    void an_update_for_vms_whose_fence_has_changed_meanwhile_is_dropped() {
         server.faults().add(new Match("create", "configmaps"), late());
         run(() -> Future.all(fence(SECOND, "a"), fence(FIRST, "a"), fence(FIRST, "b")));
         assertThat(claims()).isEqualTo(Map.of("a", SECOND, "b", FIRST));
     }
 
     @Test
-    void a_vm_is_let_out_only_from_under_the_claim_that_was_seen_on_it() {
+    void a_vm_is_unfenced_only_with_the_observed_fencing_token() {
         run(() -> fence(FIRST, "a", "b"));
-        FenceFact seen = fence().orElseThrow();
-        run(() -> unfence(seen, "a"));
+        FenceFact observed = fence().orElseThrow();
+        run(() -> unfence(observed, "a"));
         assertThat(claims()).isEqualTo(Map.of("b", FIRST));
         run(() -> fence(SECOND, "b"));
-        run(() -> unfence(seen, "b"));
+        run(() -> unfence(observed, "b"));
         assertThat(claims()).isEqualTo(Map.of("b", SECOND));
     }
 
@@ -149,7 +149,7 @@ class GroupEffectsIT {
     }
 
     @Test
-    void a_write_that_fails_is_told_to_those_it_was_for_and_the_next_goes_out() {
+    void a_failed_write_is_reported_to_its_callers_and_the_next_one_is_sent() {
         run(() -> fence(FIRST, "a"));
         server.faults().add(new Match("patch", "configmaps"), new Fault.Refusal(500), 1);
         boolean failed =
@@ -167,9 +167,9 @@ class GroupEffectsIT {
     @Test
     void removing_a_deleted_fence_is_not_found_and_creates_none() {
         run(() -> fence(FIRST, "a"));
-        FenceFact seen = fence().orElseThrow();
+        FenceFact observed = fence().orElseThrow();
         run(() -> cluster.delete(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE, null));
-        assertThat(reason(() -> unfence(seen, "a"))).isEqualTo(Reason.NOT_FOUND);
+        assertThat(reason(() -> unfence(observed, "a"))).isEqualTo(Reason.NOT_FOUND);
         assertThat(fence()).isEmpty();
     }
 
@@ -181,8 +181,8 @@ class GroupEffectsIT {
         return effects.execute(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), claim));
     }
 
-    private Future<?> unfence(FenceFact seen, String... vms) {
-        return effects.execute(GROUP, new GroupEffect.Unfence(CLUSTER, seen, Set.of(vms)));
+    private Future<?> unfence(FenceFact observed, String... vms) {
+        return effects.execute(GROUP, new GroupEffect.Unfence(CLUSTER, observed, Set.of(vms)));
     }
 
     /** The fence in the view. */

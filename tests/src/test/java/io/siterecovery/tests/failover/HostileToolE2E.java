@@ -69,13 +69,13 @@ class HostileToolE2E {
     /** Repeats the order if it was refused because the tool had just deleted the VM. */
     private void moveUnderFire(String name) {
         try (HostileTool tool = new HostileTool(in.primary)) {
-            String order = name;
+            String request = name;
             int attempts = 1;
-            while (!accepted(order)) {
+            while (!accepted(request)) {
                 assertThat(++attempts).as("orders refused").isLessThan(20);
-                order = name + "-" + attempts;
+                request = name + "-" + attempts;
             }
-            completes(in.primary, "production", order);
+            completes(in.primary, "production", request);
             tool.hasTried(10);
         }
     }

@@ -114,14 +114,14 @@ class InterruptionsE2E {
 
     private void move(
             Kubectl from, String source, String target, String name, String step, Runnable what) {
-        String order = failover(CANONICAL, NAMESPACE, name, GROUP, target);
+        String request = failover(CANONICAL, NAMESPACE, name, GROUP, target);
         String operation = source + "." + NAMESPACE + "." + name;
         FailoverWorld.holding(
                 step,
                 from,
                 NAMESPACE,
                 "prod-vm-1",
-                () -> in.at(step, operation, () -> from.apply(order), what));
+                () -> in.at(step, operation, () -> from.apply(request), what));
         completes(from, NAMESPACE, name);
     }
 }

@@ -6,8 +6,8 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
-import static io.siterecovery.tests.failover.ProtectedVms.HUB;
 import static io.siterecovery.tests.failover.ProtectedVms.NAMESPACE;
+import static io.siterecovery.tests.failover.ProtectedVms.QUORUM;
 import static io.siterecovery.tests.failover.ProtectedVms.claim;
 import static io.siterecovery.tests.failover.ProtectedVms.request;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,12 +55,13 @@ class KilledProtectionE2E {
         assertThat(vms.lost()).isEmpty();
 
         try (Kubectl.Printing steps = steps("protect")) {
-            in.quorum.ok("delete", "protect", "protect-mail", "-n", HUB, "--wait=false");
+            in.quorum.ok("delete", "protect", "protect-mail", "-n", QUORUM, "--wait=false");
             for (String step : List.of("StoppingVM", "Releasing", "Returning", "Removing")) {
                 killAt(steps, "protect-mail Protected " + step);
             }
         }
-        in.quorum.ok("wait", "--for=delete", "protect/protect-mail", "-n", HUB, "--timeout=300s");
+        in.quorum.ok(
+                "wait", "--for=delete", "protect/protect-mail", "-n", QUORUM, "--timeout=300s");
         assertThat(claim(in.primary, "mail")).isEqualTo("mail-disk");
         vms.runs(in.primary, "mail");
         assertThat(vms.lost()).isEmpty();
@@ -75,13 +76,13 @@ class KilledProtectionE2E {
         for (String target : List.of("cluster2", "cluster1")) {
             String move = "post-to-" + target;
             try (Kubectl.Printing steps = steps("failover")) {
-                in.quorum.apply(failover(CANONICAL, HUB, move, "post", target));
+                in.quorum.apply(failover(CANONICAL, QUORUM, move, "post", target));
                 for (String step :
                         List.of("Closing", "StoppingVMs", "Proving", "Granting", "StartingVMs")) {
                     killAt(steps, move + " .* " + step);
                 }
             }
-            completes(in.quorum, HUB, move);
+            completes(in.quorum, QUORUM, move);
             healthy(target.equals("cluster1") ? in.primary : in.dr, NAMESPACE, "post");
         }
         vms.runs(in.primary, "post");
@@ -93,7 +94,7 @@ class KilledProtectionE2E {
                 "get",
                 kind,
                 "-n",
-                HUB,
+                QUORUM,
                 "-w",
                 "-o",
                 "jsonpath={.metadata.name} {.status.phase} {.status.step}{\"\\n\"}");
@@ -141,9 +142,9 @@ class KilledProtectionE2E {
         vms.protect("front", "back");
         in.primary.apply(group(CANONICAL, NAMESPACE, "pair", "front", "back"));
         healthy(in.primary, NAMESPACE, "pair");
-        Kubectl.Answer answer = new PgctlPrompt(in.world).type("test pair -n " + NAMESPACE);
-        assertThat(answer.code()).as(answer.text()).isZero();
-        assertThat(answer.text()).contains("2 of 2 VMs passed");
+        Kubectl.Answer result = new PgctlPrompt(in.world).type("test pair -n " + NAMESPACE);
+        assertThat(result.code()).as(result.text()).isZero();
+        assertThat(result.text()).contains("2 of 2 VMs passed");
         await().atMost(TIMEOUT)
                 .until(() -> in.dr.ok("get", "vgs,vs,vsc", "-A", "-o", "name").isBlank());
         assertThat(vms.lost()).isEmpty();
@@ -164,7 +165,7 @@ class KilledProtectionE2E {
         vms.reaches("app-04", "Syncing");
         int down = 0;
         int copied = 0;
-        in.quorum.apply(failover(CANONICAL, HUB, "busy-away", "busy", "cluster2"));
+        in.quorum.apply(failover(CANONICAL, QUORUM, "busy-away", "busy", "cluster2"));
         List<String> begun = new ArrayList<>();
         int done = 0;
         while (done < MANY) {
@@ -174,7 +175,7 @@ class KilledProtectionE2E {
                                     "get",
                                     "protect",
                                     "-n",
-                                    HUB,
+                                    QUORUM,
                                     "-o",
                                     "jsonpath={range .items[*]}{.spec.vmName} {.status.phase} {.status.step}{\"\\n\"}{end}")
                             .split("\n", -1);
@@ -197,7 +198,7 @@ class KilledProtectionE2E {
             down = Math.max(down, downNow);
             copied = Math.max(copied, copiedNow);
         }
-        completes(in.quorum, HUB, "busy-away");
+        completes(in.quorum, QUORUM, "busy-away");
         assertThat(copied).isBetween(2, 4);
         assertThat(down).isEqualTo(1);
         assertThat(begun).isSorted();

@@ -106,8 +106,8 @@ class KilledRehearsalE2E {
     }
 
     @AfterEach
-    void nobody_dies_any_more() {
-        linstor.tell((_, _) -> {});
+    void stop_killing_instances() {
+        linstor.setListener((_, _) -> {});
         linstor.hang(_ -> false);
         linstor.revive();
     }
@@ -240,7 +240,7 @@ class KilledRehearsalE2E {
     /** Runs an action at the first call that matches. The call waits for it. */
     private void at(BiPredicate<Stage, String> moment, Runnable what) {
         CountDownLatch first = new CountDownLatch(1);
-        linstor.tell(
+        linstor.setListener(
                 (stage, call) -> {
                     if (moment.test(stage, call)) {
                         synchronized (first) {

@@ -122,10 +122,10 @@ final class Kubectl {
         return succeeded(feed(manifest, "apply", "-f", "-"), "apply");
     }
 
-    private static String succeeded(Answer answer, String... words) {
-        if (answer.code() != 0) {
-            throw new AssertionError("kubectl " + String.join(" ", words) + ": " + answer.text());
+    private static String succeeded(Answer result, String... words) {
+        if (result.code() != 0) {
+            throw new AssertionError("kubectl " + String.join(" ", words) + ": " + result.text());
         }
-        return answer.text();
+        return result.text();
     }
 }

@@ -99,7 +99,7 @@ class MachinesE2E {
     }
 
     @Test
-    void disks_drives_hooks_and_run_strategies_as_people_have_them_move_there_and_back() {
+    void typical_disks_drives_hooks_and_run_strategies_fail_over_and_back() {
         for (String replicated : List.of("no-class", "old-class", "installed")) {
             in.world
                     .drbd()
@@ -204,12 +204,12 @@ class MachinesE2E {
         assertThat(phase(in.primary, NAMESPACE, "placed")).isEqualTo("Running");
 
         halt("placed");
-        String told =
+        String reported =
                 "jsonpath={.items[?(@.reason=='StartedByProtectionGroup')].involvedObject.name}";
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
-                                assertThat(in.primary.ok("get", "events", "-o", told))
+                                assertThat(in.primary.ok("get", "events", "-o", reported))
                                         .as(
                                                 "desiredState holds for all, and the VM's owner is told")
                                         .contains("placed"));

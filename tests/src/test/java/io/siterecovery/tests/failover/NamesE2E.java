@@ -103,8 +103,8 @@ class NamesE2E {
     }
 
     private String refused(String manifest) {
-        Kubectl.Answer answer = in.primary.feed(manifest, "apply", "-f", "-");
-        assertThat(answer.code()).isNotZero();
-        return answer.text();
+        Kubectl.Answer result = in.primary.feed(manifest, "apply", "-f", "-");
+        assertThat(result.code()).isNotZero();
+        return result.text();
     }
 }

@@ -34,9 +34,9 @@ final class NodeShells {
             ProcessBuilder shell = new ProcessBuilder("bash", "-c", command);
             shell.environment().merge("PATH", drbdsetup.getParent() + ":", (old, own) -> own + old);
             Process process = shell.redirectErrorStream(true).start();
-            String said =
+            String message =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor()).as("on %s: %s: %s", node, command, said).isZero();
+            assertThat(process.waitFor()).as("on %s: %s: %s", node, command, message).isZero();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

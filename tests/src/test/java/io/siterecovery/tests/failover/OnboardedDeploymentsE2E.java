@@ -62,15 +62,21 @@ class OnboardedDeploymentsE2E {
 
     /** Kills the processes repeatedly while a deployment is created and removed. */
     private void comesAndGoes(int kills) throws Exception {
-        String order = onboarded.order("third");
-        assertThat(api.post("/deployments", order, "Idempotency-Key", "k1").code()).isEqualTo(202);
+        String request = onboarded.request("third");
+        assertThat(api.post("/deployments", request, "Idempotency-Key", "k1").code())
+                .isEqualTo(202);
         for (int kill = 0; kill < kills; kill++) {
             killTenantManager(() -> api.get("/deployments/third").at("/phase").equals("Active"));
         }
         api.untilPhase("third", "Active");
-        assertThat(api.post("/deployments", order, "Idempotency-Key", "k1").code()).isEqualTo(202);
+        assertThat(api.post("/deployments", request, "Idempotency-Key", "k1").code())
+                .isEqualTo(202);
         assertThat(
-                        api.post("/deployments", onboarded.order("fourth"), "Idempotency-Key", "k1")
+                        api.post(
+                                        "/deployments",
+                                        onboarded.request("fourth"),
+                                        "Idempotency-Key",
+                                        "k1")
                                 .code())
                 .isEqualTo(422);
         assertThat(onboarded.kafka("dr-third."))
@@ -101,8 +107,8 @@ class OnboardedDeploymentsE2E {
             assertThat(site.ok("get", "validatingadmissionpolicy", "-o", "yaml"))
                     .doesNotContain("- staging\n");
         }
-        String order = onboarded.order("heir").replace("[\"heir\"]", "[\"staging\"]");
-        assertThat(api.post("/deployments", order).code()).isEqualTo(202);
+        String request = onboarded.request("heir").replace("[\"heir\"]", "[\"staging\"]");
+        assertThat(api.post("/deployments", request).code()).isEqualTo(202);
         api.untilPhase("heir", "Active");
         await().atMost(TIMEOUT)
                 .until(
@@ -188,8 +194,8 @@ class OnboardedDeploymentsE2E {
         Answer refused = api.call("PATCH", "/deployments/git", greedy);
         assertThat(refused.code()).isEqualTo(422);
         assertThat(refused.text()).contains("namespace production of cluster here");
-        String wish = "{\"spec\": " + greedy + "}";
-        in.quorum.ok("patch", "pz", "git", "-n", "dr-git", "--type=merge", "-p", wish);
+        String desired = "{\"spec\": " + greedy + "}";
+        in.quorum.ok("patch", "pz", "git", "-n", "dr-git", "--type=merge", "-p", desired);
         await().atMost(TIMEOUT)
                 .until(
                         () ->

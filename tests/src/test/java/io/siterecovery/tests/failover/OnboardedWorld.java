@@ -102,11 +102,11 @@ final class OnboardedWorld implements AutoCloseable {
     }
 
     /** An order on the clusters of prod, with a name and a namespace of its own. */
-    String order(String name) {
-        ObjectNode order = JSON.createObjectNode().put("name", name);
-        order.putArray("allowedCidrs").add("127.0.0.0/8");
-        order.putArray("namespaces").add(name);
-        ObjectNode clusters = order.putObject("clusters");
+    String request(String name) {
+        ObjectNode request = JSON.createObjectNode().put("name", name);
+        request.putArray("allowedCidrs").add("127.0.0.0/8");
+        request.putArray("namespaces").add(name);
+        ObjectNode clusters = request.putObject("clusters");
         for (String role : List.of("primary", "dr")) {
             String kubeconfig =
                     in.quorum.ok(
@@ -121,7 +121,7 @@ final class OnboardedWorld implements AutoCloseable {
                     .put("name", role + "-of-" + name)
                     .put("kubeconfig", decoded(kubeconfig.strip()));
         }
-        return order.toString();
+        return request.toString();
     }
 
     static String decoded(String base64) {

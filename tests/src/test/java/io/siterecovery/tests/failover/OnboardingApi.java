@@ -66,21 +66,21 @@ record OnboardingApi(String url, String token, List<String> heard) {
     /** The status code of an answer. A stream of events is not read. */
     int code(String method, String path, @Nullable String body) {
         try {
-            HttpResponse<InputStream> answer =
+            HttpResponse<InputStream> response =
                     HTTP.send(request(method, path, body).build(), BodyHandlers.ofInputStream());
             boolean endless =
-                    answer.headers()
+                    response.headers()
                             .firstValue("Content-Type")
                             .filter("text/event-stream"::equals)
                             .isPresent();
-            try (InputStream text = answer.body()) {
+            try (InputStream text = response.body()) {
                 heard.add(
-                        answer.headers().map()
+                        response.headers().map()
                                 + (endless
                                         ? ""
                                         : new String(text.readAllBytes(), StandardCharsets.UTF_8)));
             }
-            return answer.statusCode();
+            return response.statusCode();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -112,16 +112,16 @@ record OnboardingApi(String url, String token, List<String> heard) {
                 .limit(times)
                 .toList()
                 .stream()
-                .map(answer -> hear(answer.join()))
+                .map(response -> hear(response.join()))
                 .toList();
     }
 
-    private Answer hear(HttpResponse<String> answer) {
-        heard.add(answer.headers().map() + answer.body());
+    private Answer hear(HttpResponse<String> response) {
+        heard.add(response.headers().map() + response.body());
         return new Answer(
-                answer.statusCode(),
-                answer.headers().firstValue("Content-Type").orElse(""),
-                answer.body());
+                response.statusCode(),
+                response.headers().firstValue("Content-Type").orElse(""),
+                response.body());
     }
 
     private HttpRequest.Builder request(String method, String path, @Nullable String body) {

@@ -80,7 +80,8 @@ class OnboardingE2E {
     @Test
     @Order(2)
     void each_role_may_do_what_it_may_and_sees_no_other_deployment() throws IOException {
-        List<String> wrong = new ApiRights(api, onboarded.tokens, onboarded.order("prod")).faults();
+        List<String> wrong =
+                new ApiRights(api, onboarded.tokens, onboarded.request("prod")).faults();
         assertThat(wrong).isEmpty();
         Answer again = api.post(PROD + "/credentials:rotate", "{\"credential\": \"kafka-reader\"}");
         assertThat(again.code()).as(again.text()).isEqualTo(409);
@@ -91,7 +92,7 @@ class OnboardingE2E {
         assertThat(api.post(PROD + "/credentials:rotate", agents).code()).isEqualTo(200);
         assertThat(names(as("viewer"))).containsExactly("prod");
         assertThat(names(as("stranger"))).isEmpty();
-        assertThat(as("tenant-admin").post("/deployments", onboarded.order("mine")).code())
+        assertThat(as("tenant-admin").post("/deployments", onboarded.request("mine")).code())
                 .isEqualTo(403);
         assertThat(as("tenant-admin").call("DELETE", PROD, null).code()).isEqualTo(403);
         assertThat(api.as(MARKER).get(PROD).code()).isEqualTo(401);
@@ -101,11 +102,12 @@ class OnboardingE2E {
     @Order(3)
     void a_caller_above_the_rate_limit_gets_429_and_delays_no_other() {
         assertThat(as("stranger").getAtOnce(PROD, 400))
-                .filteredOn(answer -> answer.code() == 429)
+                .filteredOn(response -> response.code() == 429)
                 .isNotEmpty()
-                .allMatch(answer -> answer.type().equals("application/problem+json"))
-                .allMatch(answer -> answer.text().contains("/problems/too-often"));
-        assertThat(api.heard()).anyMatch(answer -> answer.matches("(?is).*retry-after=\\[1].*"));
+                .allMatch(response -> response.type().equals("application/problem+json"))
+                .allMatch(response -> response.text().contains("/problems/too-often"));
+        assertThat(api.heard())
+                .anyMatch(response -> response.matches("(?is).*retry-after=\\[1].*"));
         assertThat(as("viewer").get(PROD).code()).isEqualTo(200);
     }
 
@@ -136,7 +138,7 @@ class OnboardingE2E {
     @Test
     @Order(5)
     @Timeout(120)
-    void events_go_on_after_the_last_one_that_was_heard() {
+    void events_resume_after_the_last_one_received() {
         List<String> ids;
         try (Stream<String> lines = api.follow(PROD + "/events?from=beginning")) {
             ids = lines.filter(line -> line.startsWith("id: ")).limit(3).toList();
@@ -151,8 +153,8 @@ class OnboardingE2E {
 
     @Test
     @Order(6)
-    void a_new_kubeconfig_is_tried_before_it_takes_the_old_ones_place() throws IOException {
-        JsonNode clusters = OnboardedWorld.parsed(onboarded.order("any")).path("clusters");
+    void a_new_kubeconfig_is_tested_before_it_replaces_the_old_one() throws IOException {
+        JsonNode clusters = OnboardedWorld.parsed(onboarded.request("any")).path("clusters");
         String primary = clusters.at("/primary/kubeconfig").asText();
         String dr = clusters.at("/dr/kubeconfig").asText();
         Answer wrongCluster = rotate("primary-kubeconfig", dr);
@@ -241,8 +243,8 @@ class OnboardingE2E {
         await().atMost(TIMEOUT)
                 .until(
                         () -> in.primary.field("pg", "group-1", "production", ready),
-                        said ->
-                                said.contains(
+                        message ->
+                                message.contains(
                                         cordoned
                                                 ? "cordoned (audit)"
                                                 : "ready for a planned failover"));

@@ -83,7 +83,7 @@ class PausedInstanceE2E {
     @ValueSource(strings = {"Closing", "StoppingVMs", "Proving", "Granting", "StartingVMs"})
     void on_the_way(String step) {
         Move move = move(in, "at-" + step.toLowerCase(Locale.ROOT));
-        asleep(in, step, move, move::order, () -> {});
+        asleep(in, step, move, move::request, () -> {});
         move.completes();
     }
 
@@ -93,19 +93,19 @@ class PausedInstanceE2E {
         Move move = move(in, "at-the-check");
         KubernetesApiServer silent = in.world.apiServer(move.target());
         silent.stop();
-        asleep(in, "CheckingSafety", move, move::order, silent::resume);
+        asleep(in, "CheckingSafety", move, move::request, silent::resume);
         move.completes();
     }
 
     @Test
-    void while_it_is_given_back() {
+    void while_it_is_rolled_back() {
         Move move = toDr("at-the-way-back");
         in.primary.ok("annotate", "vmi", VM, "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
         asleep(
                 in,
                 "RollingBack",
                 move,
-                () -> in.at("StoppingVMs", move.operation(), move::order, move::cancel),
+                () -> in.at("StoppingVMs", move.operation(), move::request, move::cancel),
                 () ->
                         in.primary.ok(
                                 "annotate",
@@ -133,7 +133,7 @@ class PausedInstanceE2E {
                                     in.dr.ok("get", "nodes", "-o", "jsonpath=" + tainted)
                                             .strip()
                                             .equals(String.join(" ", NODES)));
-            asleep(in, "RemovingTaints", move, move::order, () -> {});
+            asleep(in, "RemovingTaints", move, move::request, () -> {});
             move.completes();
         } finally {
             betweenNodes(drbd::healLink);
@@ -153,7 +153,7 @@ class PausedInstanceE2E {
                         in.at(
                                 "StartingVMs",
                                 move.operation(),
-                                move::order,
+                                move::request,
                                 () ->
                                         faults.add(
                                                 new Faults.Match("patch", "groupownerships"),
@@ -176,7 +176,7 @@ class PausedInstanceE2E {
         try (FailoverWorld other = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
             protect(other);
             Move there = move(other, "there");
-            there.order();
+            there.request();
             there.completes();
             healthy(other.dr, NAMESPACE, GROUP);
             other.world.powerOff("cluster2");
@@ -199,7 +199,7 @@ class PausedInstanceE2E {
      */
     private record Move(FailoverWorld in, String name, String from, String target) {
 
-        void order() {
+        void request() {
             site().apply(failover(CANONICAL, NAMESPACE, name, GROUP, target));
         }
 
@@ -237,7 +237,7 @@ class PausedInstanceE2E {
             return move;
         }
         Move home = move(in, name + "-first");
-        home.order();
+        home.request();
         home.completes();
         return move(in, name);
     }
@@ -254,18 +254,18 @@ class PausedInstanceE2E {
     }
 
     /**
-     * @param order that brings the operation to this step
+     * @param request that brings the operation to this step
      * @param help what it needs to go on from there
      */
     private static void asleep(
-            FailoverWorld in, String step, Move move, Runnable order, Runnable help) {
+            FailoverWorld in, String step, Move move, Runnable request, Runnable help) {
         ServiceProcess first = in.world.controlPlane();
         long sleeper = first.pid();
         AtomicReference<ServiceProcess> second = new AtomicReference<>();
         in.at(
                 step,
                 move.operation(),
-                order,
+                request,
                 () -> {
                     signal("STOP", sleeper);
                     second.set(in.world.anotherControlPlane("second"));

@@ -74,9 +74,9 @@ class PgctlE2E {
     }
 
     private String ok(String command) {
-        Kubectl.Answer answer = pgctl.type(command + " -n " + NAMESPACE);
-        assertThat(answer.code()).as("%s: %s", command, answer.text()).isZero();
-        return answer.text();
+        Kubectl.Answer result = pgctl.type(command + " -n " + NAMESPACE);
+        assertThat(result.code()).as("%s: %s", command, result.text()).isZero();
+        return result.text();
     }
 
     private void isRefusedInASentence() {

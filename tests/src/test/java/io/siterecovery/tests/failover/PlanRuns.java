@@ -72,8 +72,8 @@ record PlanRuns(Kubectl quorum) {
     }
 
     private void create(String user, String manifest) {
-        Kubectl.Answer answer = quorum.feed(manifest, "create", "--as=" + user, "-f", "-");
-        assertThat(answer.code()).as(answer.text()).isZero();
+        Kubectl.Answer result = quorum.feed(manifest, "create", "--as=" + user, "-f", "-");
+        assertThat(result.code()).as(result.text()).isZero();
     }
 
     String end(String run) {
@@ -96,7 +96,7 @@ record PlanRuns(Kubectl quorum) {
      * @param value empty for any
      */
     void waitFor(String object, String path, String value) {
-        Kubectl.Answer answer =
+        Kubectl.Answer result =
                 quorum.run(
                         "wait",
                         object,
@@ -104,8 +104,8 @@ record PlanRuns(Kubectl quorum) {
                         HOME,
                         "--timeout=240s",
                         "--for=jsonpath=" + path + (value.isEmpty() ? "" : "=" + value));
-        assertThat(answer.code())
-                .as(() -> answer.text() + quorum.ok("get", object, "-n", HOME, "-o", "yaml"))
+        assertThat(result.code())
+                .as(() -> result.text() + quorum.ok("get", object, "-n", HOME, "-o", "yaml"))
                 .isZero();
     }
 

@@ -6,8 +6,8 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
-import static io.siterecovery.tests.failover.FailoverWorld.hubGroup;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
+import static io.siterecovery.tests.failover.FailoverWorld.quorumGroup;
 import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -100,9 +100,9 @@ class PlannedFailoverE2E {
     }
 
     @Test
-    void a_group_and_an_order_made_on_the_quorum_cluster_govern_both_sites_in_its_boot_order() {
+    void a_group_and_a_request_on_the_quorum_cluster_govern_both_sites_in_boot_order() {
         in.quorum.apply(
-                hubGroup("dr-prod", "hub-group", "production", "group-1-vm-1", "group-1-vm-2")
+                quorumGroup("dr-prod", "hub-group", "production", "group-1-vm-1", "group-1-vm-2")
                         .replace("name: group-1-vm-1", "name: group-1-vm-1\n      bootGroup: 4"));
         healthy(in.quorum, "dr-prod", "hub-group");
         healthy(in.primary, "production", "hub-group");

@@ -11,13 +11,13 @@ import java.util.List;
 /** VMs on ordinary disks in the shared world, which the DRBD Operator can replicate. */
 record ProtectedVms(FailoverWorld in, DrbdOperator operator) {
 
-    static final String HUB = "dr-operator";
+    static final String QUORUM = "dr-operator";
     static final String NAMESPACE = "ledger";
 
     /** Each test has VMs of its own. */
     static ProtectedVms start(FailoverWorld in, String... vms) {
         ProtectedVms started = new ProtectedVms(in, in.world.startDrbdOperator(vms));
-        String policy = ProtectionManifests.policy(HUB);
+        String policy = ProtectionManifests.policy(QUORUM);
         assertThat(in.quorum.feed(policy.replace(":7000", ":8000"), "apply", "-f", "-").text())
                 .contains("with a port from 7000 to 7999");
         // Our operator reports its own addresses.
@@ -29,7 +29,7 @@ record ProtectedVms(FailoverWorld in, DrbdOperator operator) {
     }
 
     static String request(String vm) {
-        return ProtectionManifests.request(HUB, vm, NAMESPACE);
+        return ProtectionManifests.request(QUORUM, vm, NAMESPACE);
     }
 
     static String alias(String manifest) {
@@ -46,27 +46,33 @@ record ProtectedVms(FailoverWorld in, DrbdOperator operator) {
     }
 
     void reaches(String vm, String phase) {
-        Kubectl.Answer answer =
+        Kubectl.Answer result =
                 in.quorum.run(
                         "wait",
                         "--for=jsonpath={.status.phase}=" + phase,
                         "protect/protect-" + vm,
                         "-n",
-                        HUB,
+                        QUORUM,
                         "--timeout=300s");
-        assertThat(answer.code())
-                .as(in.quorum.run("get", "protect,dv", "-n", HUB, "-o", "yaml").text())
+        assertThat(result.code())
+                .as(in.quorum.run("get", "protect,dv", "-n", QUORUM, "-o", "yaml").text())
                 .isZero();
     }
 
     /** The message of a VM's request. */
     String message(String vm) {
         return in.quorum.ok(
-                "get", "protect", "protect-" + vm, "-n", HUB, "-o", "jsonpath={.status.message}");
+                "get",
+                "protect",
+                "protect-" + vm,
+                "-n",
+                QUORUM,
+                "-o",
+                "jsonpath={.status.message}");
     }
 
     void unprotect(String vm) {
-        in.quorum.ok("delete", "protect", "protect-" + vm, "-n", HUB, "--timeout=300s");
+        in.quorum.ok("delete", "protect", "protect-" + vm, "-n", QUORUM, "--timeout=300s");
     }
 
     void runs(Kubectl cluster, String vm) {

@@ -5,8 +5,8 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
-import static io.siterecovery.tests.failover.ProtectedVms.HUB;
 import static io.siterecovery.tests.failover.ProtectedVms.NAMESPACE;
+import static io.siterecovery.tests.failover.ProtectedVms.QUORUM;
 import static io.siterecovery.tests.failover.ProtectedVms.alias;
 import static io.siterecovery.tests.failover.ProtectedVms.claim;
 import static io.siterecovery.tests.failover.ProtectedVms.request;
@@ -24,7 +24,7 @@ class ProtectionE2E {
         "get",
         "protect",
         "-n",
-        HUB,
+        QUORUM,
         "-w",
         "-o",
         "jsonpath={.metadata.name} {.status.step}{\"\\n\"}",
@@ -55,8 +55,8 @@ class ProtectionE2E {
                 "--for=jsonpath={.status.phase}=Failed",
                 "protect/protect-nobody",
                 "-n",
-                HUB);
-        assertThat(in.quorum.ok("get", "protect", "protect-nobody", "-n", HUB, "-o", "wide"))
+                QUORUM);
+        assertThat(in.quorum.ok("get", "protect", "protect-nobody", "-n", QUORUM, "-o", "wide"))
                 .contains("VM nobody does not exist in namespace ledger on cluster1");
 
         try (Kubectl.Printing steps = in.quorum.start(STEPS)) {
@@ -75,16 +75,16 @@ class ProtectionE2E {
         assertThat(again.code()).as(again.text()).isZero();
         assertThat(vms.lost()).isEmpty();
 
-        in.quorum.ok("delete", "protect", "protect-database", "-n", HUB, "--wait=false");
+        in.quorum.ok("delete", "protect", "protect-database", "-n", QUORUM, "--wait=false");
         in.primary.apply(group(CANONICAL, NAMESPACE, "ledger", "web-server"));
         healthy(in.primary, NAMESPACE, "ledger");
         copiesHaveAllWrites(vms);
         for (String target : List.of("cluster2", "cluster1")) {
-            in.quorum.apply(failover(CANONICAL, HUB, "to-" + target, "ledger", target));
-            completes(in.quorum, HUB, "to-" + target);
+            in.quorum.apply(failover(CANONICAL, QUORUM, "to-" + target, "ledger", target));
+            completes(in.quorum, QUORUM, "to-" + target);
         }
 
-        in.quorum.ok("wait", "--for=delete", "protect/protect-database", "-n", HUB);
+        in.quorum.ok("wait", "--for=delete", "protect/protect-database", "-n", QUORUM);
         assertThat(claim(in.primary, "database")).isEqualTo("database-disk");
         assertThat(in.dr.ok("get", "drbdvolumes", "-n", NAMESPACE, "-o", "name"))
                 .contains("web-server-disk")
@@ -124,7 +124,7 @@ class ProtectionE2E {
     @Test
     void volumes_of_an_operator_that_copies_keep_working_beside_ours(FailoverWorld in) {
         ProtectedVms vms = ProtectedVms.start(in, "archive");
-        in.quorum.apply(ProtectionManifests.policy(HUB));
+        in.quorum.apply(ProtectionManifests.policy(QUORUM));
         vms.operator().copying(true);
         try {
             vms.protect("archive");

@@ -66,7 +66,7 @@ final class PublicOutputs {
         outlets.endpoints(world.tenantManager());
         outlets.objects();
         outlets.topics();
-        answers.forEach(answer -> outlets.look("an answer of the API", answer));
+        answers.forEach(result -> outlets.look("an answer of the API", result));
         return outlets.found;
     }
 
@@ -98,9 +98,9 @@ final class PublicOutputs {
         }
     }
 
-    private void look(String place, String text) {
-        if (!found.contains(place) && searched.stream().anyMatch(text::contains)) {
-            found.add(place);
+    private void look(String location, String text) {
+        if (!found.contains(location) && searched.stream().anyMatch(text::contains)) {
+            found.add(location);
         }
     }
 
@@ -159,11 +159,12 @@ final class PublicOutputs {
                 consumer.poll(Duration.ofMillis(200))
                         .forEach(
                                 record -> {
-                                    String place = "topic " + record.topic();
-                                    look(place, String.valueOf(record.key()));
-                                    look(place, String.valueOf(record.value()));
+                                    String location = "topic " + record.topic();
+                                    look(location, String.valueOf(record.key()));
+                                    look(location, String.valueOf(record.value()));
                                     record.headers()
-                                            .forEach(header -> look(place, text(header.value())));
+                                            .forEach(
+                                                    header -> look(location, text(header.value())));
                                 });
             }
         }

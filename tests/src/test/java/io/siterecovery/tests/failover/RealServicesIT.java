@@ -212,7 +212,7 @@ class RealServicesIT {
 
     @Test
     @Order(6)
-    void what_an_unknown_controller_assigns_stays_at_its_site() {
+    void fields_that_an_unknown_controller_assigns_stay_at_their_site() {
         for (Kubectl site : List.of(in.primary, in.dr)) {
             String address = site.equals(in.dr) ? "198.51.100.7" : "192.0.2.40";
             String patch =

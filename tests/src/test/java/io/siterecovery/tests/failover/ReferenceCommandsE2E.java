@@ -104,7 +104,7 @@ class ReferenceCommandsE2E {
             in.world.addVm("dr-system", vm, DiskLayout.of(Replicas.WITH_TIE_BREAKER));
         }
         in.world.startDrbdOperator("web-server");
-        in.quorum.apply(ProtectionManifests.policy(ProtectedVms.HUB));
+        in.quorum.apply(ProtectionManifests.policy(ProtectedVms.QUORUM));
         for (Path folder : List.of(ROOT, INPUT)) {
             try (var files = Files.newDirectoryStream(folder, "{cmds,deploy,*.yaml}")) {
                 for (Path file : files) {
@@ -185,17 +185,17 @@ class ReferenceCommandsE2E {
     }
 
     private void assertWorks(Step step) throws IOException {
-        Kubectl.Answer answer = run(step);
-        assertThat(works(step, answer))
-                .as("%s%nshould print %s%nbut gave %s", step.command(), step.output(), answer)
+        Kubectl.Answer result = run(step);
+        assertThat(works(step, result))
+                .as("%s%nshould print %s%nbut gave %s", step.command(), step.output(), result)
                 .isTrue();
     }
 
     /** kubectl exits with 0 if a selector matches nothing. */
-    private static boolean works(Step step, Kubectl.Answer answer) {
-        return answer.code() == 0
-                && !answer.text().startsWith("No resources found")
-                && hasLines(answer.text(), step.output());
+    private static boolean works(Step step, Kubectl.Answer result) {
+        return result.code() == 0
+                && !result.text().startsWith("No resources found")
+                && hasLines(result.text(), step.output());
     }
 
     private static boolean hasLines(String text, List<String> expected) {

@@ -36,14 +36,14 @@ class RefusalsE2E {
     }
 
     @Test
-    void bad_orders_are_refused_with_a_reason_and_change_nothing() {
+    void bad_requests_are_refused_with_a_reason_and_change_nothing() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "checkout", "prod-vm-1", "prod-vm-2"));
         healthy(in.primary, NAMESPACE, "checkout");
         String vms = instances();
 
-        order("no-group", "nothing", "cluster2");
-        order("no-cluster", "checkout", "mars");
-        order("already", "checkout", "primary");
+        request("no-group", "nothing", "cluster2");
+        request("no-cluster", "checkout", "mars");
+        request("already", "checkout", "primary");
         assertThat(refusal(in.primary, NAMESPACE, "no-group"))
                 .contains("ProtectionGroup nothing not found");
         assertThat(refusal(in.primary, NAMESPACE, "no-cluster"))
@@ -72,7 +72,7 @@ class RefusalsE2E {
     }
 
     @Test
-    void a_second_order_is_refused_by_the_name_of_the_first_whose_lock_nobody_can_delete() {
+    void a_second_request_is_refused_with_the_name_of_the_first_whose_lock_cannot_be_deleted() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "web", "vm-web-server"));
         healthy(in.primary, NAMESPACE, "web");
         whileHanging(in.primary, NAMESPACE, "vm-web-server", this::isRefusedWhileTheFirstRuns);
@@ -85,7 +85,7 @@ class RefusalsE2E {
         in.at(
                 "Closing|StoppingVMs",
                 "cluster1.default.first",
-                () -> order("first", "web", "dr"),
+                () -> request("first", "web", "dr"),
                 () -> in.world.apiServer("cluster1").stop());
         try {
             in.dr.apply(failover(CANONICAL, NAMESPACE, "second", "web", "dr"));
@@ -124,7 +124,7 @@ class RefusalsE2E {
                 "jsonpath={.items[*].metadata.uid}");
     }
 
-    private void order(String failover, String group, String target) {
+    private void request(String failover, String group, String target) {
         in.primary.apply(failover(CANONICAL, NAMESPACE, failover, group, target));
     }
 

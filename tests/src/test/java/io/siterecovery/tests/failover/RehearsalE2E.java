@@ -127,12 +127,12 @@ class RehearsalE2E {
     @Test
     void pgctl_tries_a_group_out_and_removes_the_copies() {
         PgctlPrompt pgctl = new PgctlPrompt(in.world);
-        Kubectl.Answer answer = pgctl.type("test web-tier -n default");
-        assertThat(answer.code()).as(answer.text()).isZero();
-        assertThat(answer.text())
+        Kubectl.Answer result = pgctl.type("test web-tier -n default");
+        assertThat(result.code()).as(result.text()).isZero();
+        assertThat(result.text())
                 .contains(
                         "of default/web-tier on cluster2", "✓ vm-web-server", "1 of 1 VMs passed");
-        String test = answer.text().split(" ", 4)[2];
+        String test = result.text().split(" ", 4)[2];
         assertThat(pgctl.type("list tests -n default").text())
                 .containsPattern(test + " +\\w+ .* web-tier +cluster2 +Succeeded +admin");
         in.dr.ok("wait", "--for=jsonpath={.status.removedAt}", "tfo/" + test, "--timeout=60s");
@@ -181,7 +181,7 @@ class RehearsalE2E {
 
     @Test
     @Tag("full")
-    void tests_that_are_ordered_at_once_take_turns() {
+    void tests_that_are_requested_at_once_take_turns() {
         String brief = PRINTED.replace("Manual", "Automatic");
         in.dr.apply(brief + "---\n" + brief.replace("validate-web-tier", "second"));
         for (String test : List.of("validate-web-tier", "second")) {
@@ -197,7 +197,7 @@ class RehearsalE2E {
     }
 
     @Test
-    void a_schedule_has_the_group_tested_by_itself() {
+    void a_schedule_has_the_group_tested_automatically() {
         schedule("{\"cron\": \"* * * * *\", \"keep\": 1}");
         // The condition alone could be the result of an earlier test.
         await().atMost(TIMEOUT)
@@ -211,14 +211,14 @@ class RehearsalE2E {
         assertThat(in.world.linstor().leftovers()).isEmpty();
     }
 
-    private void schedule(String wished) {
+    private void schedule(String desired) {
         in.primary.ok(
                 "patch",
                 "pg",
                 "web-tier",
                 "--type=merge",
                 "-p",
-                "{\"spec\": {\"testSchedule\": %s}}".formatted(wished));
+                "{\"spec\": {\"testSchedule\": %s}}".formatted(desired));
     }
 
     @Test
@@ -250,13 +250,13 @@ class RehearsalE2E {
     }
 
     private void reaches(String phase) {
-        Kubectl.Answer answer =
+        Kubectl.Answer result =
                 in.dr.run(
                         "wait",
                         "--for=jsonpath={.status.phase}=" + phase,
                         "testfailover/validate-web-tier",
                         "--timeout=120s");
-        assertThat(answer.code())
+        assertThat(result.code())
                 .as(in.dr.run("get", "tfo", "validate-web-tier", "-o", "yaml").text())
                 .isZero();
     }

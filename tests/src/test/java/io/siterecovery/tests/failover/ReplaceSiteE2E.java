@@ -181,8 +181,8 @@ class ReplaceSiteE2E {
     }
 
     private void paste(String lines) {
-        Kubectl.Answer answer = pgctl.paste(directory, lines);
-        assertThat(answer.code()).as(answer.text()).isZero();
+        Kubectl.Answer result = pgctl.paste(directory, lines);
+        assertThat(result.code()).as(result.text()).isZero();
     }
 
     private void aNodeNameOfTheSurvivorIsRefused(String replace) {
@@ -236,8 +236,8 @@ class ReplaceSiteE2E {
     }
 
     private void run(String command) {
-        Kubectl.Answer answer = pgctl.type(command);
-        assertThat(answer.code()).as(answer.text()).isZero();
+        Kubectl.Answer result = pgctl.type(command);
+        assertThat(result.code()).as(result.text()).isZero();
     }
 
     private String awaitStatus(String expected) {

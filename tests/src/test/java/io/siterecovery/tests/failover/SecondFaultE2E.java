@@ -296,9 +296,9 @@ class SecondFaultE2E {
     }
 
     private String run(String words) {
-        Kubectl.Answer answer = pgctl.type(words);
-        assertThat(answer.code()).as("pgctl %s: %s", words, answer.text()).isZero();
-        return answer.text();
+        Kubectl.Answer result = pgctl.type(words);
+        assertThat(result.code()).as("pgctl %s: %s", words, result.text()).isZero();
+        return result.text();
     }
 
     private void assertRunning(Kubectl site, String... vms) {

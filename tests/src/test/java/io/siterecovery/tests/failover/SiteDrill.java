@@ -137,9 +137,9 @@ final class SiteDrill implements AutoCloseable {
 
     /** Runs a pgctl command that has to succeed, and confirms it. */
     void run(String command) {
-        Kubectl.Answer answer = pgctl.type(command + " --yes --accept-loss");
-        note(command, answer.text());
-        assertThat(answer.code()).as("%s", transcript).isZero();
+        Kubectl.Answer result = pgctl.type(command + " --yes --accept-loss");
+        note(command, result.text());
+        assertThat(result.code()).as("%s", transcript).isZero();
     }
 
     private void note(String command, String output) {

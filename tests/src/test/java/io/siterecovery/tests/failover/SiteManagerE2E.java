@@ -14,7 +14,7 @@ class SiteManagerE2E {
 
     @Test
     @Tag("full")
-    void the_page_says_what_is_so_and_takes_orders() throws Exception {
+    void the_console_shows_the_true_state_and_accepts_requests() throws Exception {
         run("urls", "viewer", "cancel", "silence", "clock", "text");
     }
 

@@ -81,7 +81,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
                 continue;
             }
             Row row = row(route);
-            HttpResponse<InputStream> answer =
+            HttpResponse<InputStream> response =
                     send(
                             route.method(),
                             "/"
@@ -93,15 +93,15 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
                             cookie,
                             page.url());
             String what = role + " " + route + " " + deployment;
-            expect(what, row.code(role, cookie, deployment), answer, faults);
-            boolean streams = route == DeploymentRoute.FOLLOW && answer.statusCode() == 200;
-            String text = streams ? state(answer) : all(answer);
+            expect(what, row.code(role, cookie, deployment), response, faults);
+            boolean streams = route == DeploymentRoute.FOLLOW && response.statusCode() == 200;
+            String text = streams ? state(response) : all(response);
             String foreign = deployment.equals("prod") ? "dr-staging" : "dr-prod";
             if (text.contains(foreign)
-                    || (answer.statusCode() != 200 && text.contains("verdict"))) {
+                    || (response.statusCode() != 200 && text.contains("verdict"))) {
                 faults.add(what + " gets " + text);
             }
-            if (route == DeploymentRoute.TEST && answer.statusCode() == 201) {
+            if (route == DeploymentRoute.TEST && response.statusCode() == 201) {
                 String made = text.replaceFirst("(?s).*\"name\":\"([^\"]+)\".*", "$1");
                 String test = "/" + deployment + "/tests/" + made;
                 expect(what + ", end", 200, send("DELETE", test, "", cookie, page.url()), faults);
@@ -165,9 +165,9 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
     }
 
     private static void expect(
-            String what, int code, HttpResponse<InputStream> answer, List<String> faults) {
-        if (answer.statusCode() != code) {
-            faults.add("%s: %d, expected %d".formatted(what, answer.statusCode(), code));
+            String what, int code, HttpResponse<InputStream> response, List<String> faults) {
+        if (response.statusCode() != code) {
+            faults.add("%s: %d, expected %d".formatted(what, response.statusCode(), code));
         }
     }
 
@@ -187,8 +187,8 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
         }
     }
 
-    private static String all(HttpResponse<InputStream> answer) {
-        try (InputStream in = answer.body()) {
+    private static String all(HttpResponse<InputStream> response) {
+        try (InputStream in = response.body()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -322,13 +322,13 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
 
     static void run(String script, Map<String, String> settings, String... scenarios)
             throws Exception {
-        Path said = Files.createTempFile(Path.of("target"), "browser-", ".log");
+        Path output = Files.createTempFile(Path.of("target"), "browser-", ".log");
         Process process =
-                browser(script, settings, scenarios).redirectOutput(said.toFile()).start();
+                browser(script, settings, scenarios).redirectOutput(output.toFile()).start();
         if (!process.waitFor(MAX.toSeconds(), TimeUnit.SECONDS)) {
             process.destroy();
         }
-        assertThat(process.waitFor()).as(Files.readString(said)).isZero();
-        System.out.print(Files.readString(said));
+        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+        System.out.print(Files.readString(output));
     }
 }

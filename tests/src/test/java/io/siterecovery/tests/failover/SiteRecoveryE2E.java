@@ -148,17 +148,18 @@ class SiteRecoveryE2E {
         in.world.apiServer("cluster3").stop();
         in.world.powerOff("cluster1");
 
-        String said = pgctl.type("force-start --from cluster1 --accept-loss --timeout 60").text();
+        String message =
+                pgctl.type("force-start --from cluster1 --accept-loss --timeout 60").text();
 
-        assertThat(said)
+        assertThat(message)
                 .containsSubsequence(
                         "Plan shop, stage 1 (data): default/crm",
                         "Plan shop, stage 2 (app): default/shop",
                         "Plan shop, stage 3 (web): production/front",
                         "hooks, checks and approvals are skipped");
-        assertThat(starts(WEB)).as(said).isNotEmpty();
-        assertThat(lastStart(DATA)).as(said).isLessThan(firstStart(APP));
-        assertThat(lastStart(APP)).as(said).isLessThan(firstStart(WEB));
+        assertThat(starts(WEB)).as(message).isNotEmpty();
+        assertThat(lastStart(DATA)).as(message).isLessThan(firstStart(APP));
+        assertThat(lastStart(APP)).as(message).isLessThan(firstStart(WEB));
     }
 
     /** Types at most two commands and the approval, and returns them without the names of runs. */
@@ -177,10 +178,10 @@ class SiteRecoveryE2E {
                                             .map(step -> step.group(1))
                                             .findFirst();
                             if (next.isPresent() && typed.size() < 3) {
-                                String said = pgctl.confirm(next.get()).text();
+                                String message = pgctl.confirm(next.get()).text();
                                 transcript.append(
                                         "$ pgctl status\n%s$ pgctl %s\n%s"
-                                                .formatted(status, next.get(), said));
+                                                .formatted(status, next.get(), message));
                                 typed.add(next.get().replaceFirst("^(plan approve) .*", "$1"));
                             }
                             assertThat(runningAtDr()).as("%s%s", transcript, status).hasSize(7);

@@ -121,7 +121,7 @@ class StatusE2E {
     }
 
     @Test
-    void every_view_tells_the_truth_and_someone_is_paged() throws Exception {
+    void every_view_is_accurate_and_an_alert_fires() throws Exception {
         expect("healthy", 2);
         console("healthy");
         smallFaults();
@@ -360,9 +360,9 @@ class StatusE2E {
     }
 
     private String type(int exitCode, String command) {
-        Kubectl.Answer answer = pgctl.type(command);
-        assertThat(answer.code()).as(answer.text()).isEqualTo(exitCode);
-        return answer.text();
+        Kubectl.Answer result = pgctl.type(command);
+        assertThat(result.code()).as(result.text()).isEqualTo(exitCode);
+        return result.text();
     }
 
     private void nodes(String verb) {

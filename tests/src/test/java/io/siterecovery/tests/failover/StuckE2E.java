@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A VM or the replication prevents a planned failover. The status names the cause. */
 class StuckE2E {
 
-    private static final String HUB = "dr-prod";
+    private static final String QUORUM = "dr-prod";
     private static final String NAMESPACE = "dr-system";
     private static final String GROUP = "production-protection-group";
     private static final String STUCK = "prod-vm-1";
@@ -47,7 +47,7 @@ class StuckE2E {
     }
 
     @Test
-    void a_guest_that_does_not_stop_is_named_and_the_group_is_given_back() {
+    void a_guest_that_does_not_stop_is_named_and_the_group_is_rolled_back() {
         FailoverWorld.whileHanging(
                 in.primary,
                 NAMESPACE,
@@ -56,11 +56,11 @@ class StuckE2E {
                     in.at(
                             "RollingBack",
                             "hangs",
-                            () -> in.quorum.apply(order("hangs", "FAILOVER_TIMEOUT", 12)),
+                            () -> in.quorum.apply(request("hangs", "FAILOVER_TIMEOUT", 12)),
                             () -> isMixed(in.primary, "Starting Stopping"));
                     assertThat(phase(in.dr, NAMESPACE, OTHER)).isEmpty();
                 });
-        assertThat(refusal(in.quorum, HUB, "hangs"))
+        assertThat(refusal(in.quorum, QUORUM, "hangs"))
                 .startsWith("VMs did not stop on cluster1: " + STUCK)
                 .doesNotContain(OTHER)
                 .contains("rolled back to cluster1, where all VMs are running");
@@ -105,14 +105,14 @@ class StuckE2E {
         String node = nodeOf(STUCK);
         in.dr.ok("taint", "node", node, MAINTENANCE + "=x:NoSchedule");
         try {
-            in.quorum.apply(order("half", "VM_START_TIMEOUT", 12));
-            assertThat(refusal(in.quorum, HUB, "half")).contains(STUCK).doesNotContain(OTHER);
+            in.quorum.apply(request("half", "VM_START_TIMEOUT", 12));
+            assertThat(refusal(in.quorum, QUORUM, "half")).contains(STUCK).doesNotContain(OTHER);
             String took =
                     in.quorum.ok(
                             "get",
                             "failover/half",
                             "-n",
-                            HUB,
+                            QUORUM,
                             "-o",
                             "jsonpath={.status.durations.StartingVMs}");
             assertThat(Double.parseDouble(took)).as("its limit is 12 s").isLessThan(60);
@@ -213,8 +213,8 @@ class StuckE2E {
     }
 
     /** An order to the DR site with a shorter limit for one step. */
-    private static String order(String name, String limit, int seconds) {
-        return failover(CANONICAL, HUB, name, GROUP, "dr")
+    private static String request(String name, String limit, int seconds) {
+        return failover(CANONICAL, QUORUM, name, GROUP, "dr")
                         .replace(
                                 "metadata:\n",
                                 "metadata:\n  annotations: {%s/%s: \"%d\"}\n"

@@ -47,13 +47,13 @@ class TaintsE2E {
             loseQuorum(in);
             in.dr.ok("taint", "node", NODE, FOREIGN + "=x:PreferNoSchedule");
 
-            in.primary.apply(order(OURS, "what-if", "first", "\n  dryRun: true"));
+            in.primary.apply(request(OURS, "what-if", "first", "\n  dryRun: true"));
             completes(in.primary, OURS, "what-if");
             assertThat(message(in, OURS, "what-if"))
                     .contains(LOST + " on " + NODE + " would be removed");
             assertThat(taints(in)).contains(LOST);
 
-            in.primary.apply(order(OURS, "away", "first", ""));
+            in.primary.apply(request(OURS, "away", "first", ""));
             completes(in.primary, OURS, "away");
             assertThat(phase(in.dr, OURS, "app-server-1")).isEqualTo("Running");
             assertThat(taints(in)).contains(FOREIGN);
@@ -85,7 +85,7 @@ class TaintsE2E {
     }
 
     private static void othersAreInTheWay(FailoverWorld in) {
-        in.primary.apply(order(OURS, "refused", "second", ""));
+        in.primary.apply(request(OURS, "refused", "second", ""));
         assertThat(refusal(in.primary, OURS, "refused"))
                 .startsWith(
                         UNSAFE
@@ -94,11 +94,11 @@ class TaintsE2E {
                                 + " on "
                                 + NODE)
                 .contains("force: true");
-        in.primary.apply(order(OURS, "refused-too", "second", "\n  dryRun: true"));
+        in.primary.apply(request(OURS, "refused-too", "second", "\n  dryRun: true"));
         assertThat(refusal(in.primary, OURS, "refused-too"))
                 .startsWith("dry run, nothing was changed: ")
                 .contains(UNSAFE);
-        in.primary.apply(order("default", "from-elsewhere", "third", ""));
+        in.primary.apply(request("default", "from-elsewhere", "third", ""));
         assertThat(refusal(in.primary, "default", "from-elsewhere"))
                 .startsWith(UNSAFE + "Conflicting PGs: production/first\n");
         assertThat(taints(in)).contains(LOST);
@@ -106,12 +106,12 @@ class TaintsE2E {
     }
 
     private static void forcePassesOverOnesOwn(FailoverWorld in) {
-        in.primary.apply(order("staging", "forced", THEIRS, "\n  force: true"));
+        in.primary.apply(request("staging", "forced", THEIRS, "\n  force: true"));
         assertThat(refusal(in.primary, "staging", "forced"))
                 .startsWith(UNSAFE + "Conflicting PGs: 1 group of another deployment\n")
                 .contains("force cannot override groups of other deployments")
                 .doesNotContain("first");
-        in.primary.apply(order(OURS, "forced", "second", "\n  force: true"));
+        in.primary.apply(request(OURS, "forced", "second", "\n  force: true"));
         completes(in.primary, OURS, "forced");
         assertThat(condition(in, "forced", "SafetyOverridden"))
                 .contains("taints were removed by force", "production/first");
@@ -132,7 +132,7 @@ class TaintsE2E {
         // A dry run does not object to taints that the group tolerates.
         AtomicInteger tries = new AtomicInteger();
         await().atMost(TIMEOUT).until(() -> rehearses(in, "try-" + tries.incrementAndGet()));
-        in.primary.apply(order("default", "tolerating", "third", ""));
+        in.primary.apply(request("default", "tolerating", "third", ""));
         completes(in.primary, "default", "tolerating");
         assertThat(
                         in.dr.ok(
@@ -148,7 +148,7 @@ class TaintsE2E {
     }
 
     private static boolean rehearses(FailoverWorld in, String name) {
-        in.primary.apply(order("default", name, "third", "\n  dryRun: true"));
+        in.primary.apply(request("default", name, "third", "\n  dryRun: true"));
         in.primary.ok(
                 "wait",
                 "--for=jsonpath={.status.state}",
@@ -184,7 +184,7 @@ class TaintsE2E {
         healthy(in.primary, namespace, name);
     }
 
-    private static String order(String namespace, String name, String group, String more) {
+    private static String request(String namespace, String name, String group, String more) {
         return failover(CANONICAL, namespace, name, group, "dr")
                 .replace("planned", "planned" + more);
     }

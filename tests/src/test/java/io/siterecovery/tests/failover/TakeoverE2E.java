@@ -127,13 +127,14 @@ class TakeoverE2E {
         String name = called.toLowerCase(Locale.ROOT) + (there ? "-back" : "");
         healthy(from, NAMESPACE, GROUP);
         String operation = (there ? "cluster2." : "cluster1.") + NAMESPACE + "." + name;
-        String order = failover(CANONICAL, NAMESPACE, name, GROUP, there ? "cluster1" : "cluster2");
+        String request =
+                failover(CANONICAL, NAMESPACE, name, GROUP, there ? "cluster1" : "cluster2");
         FailoverWorld.holding(
                 step,
                 from,
                 NAMESPACE,
                 "web-vm-1",
-                () -> in.at(step, operation, () -> from.apply(order), meanwhile));
+                () -> in.at(step, operation, () -> from.apply(request), meanwhile));
         completes(from, NAMESPACE, name);
         healthy(there ? in.primary : in.dr, NAMESPACE, GROUP);
     }

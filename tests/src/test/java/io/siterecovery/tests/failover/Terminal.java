@@ -63,12 +63,13 @@ final class Terminal {
         try {
             StringBuilder commands = new StringBuilder();
             for (String heading : headings) {
-                String[] place =
+                String[] location =
                         (heading.contains("#") ? heading : page + "#" + heading).split("#", 2);
                 commands.append(
                                 commands(
-                                        Files.readString(project.resolve("docs").resolve(place[0])),
-                                        place[1]))
+                                        Files.readString(
+                                                project.resolve("docs").resolve(location[0])),
+                                        location[1]))
                         .append('\n');
             }
             Process shell =
@@ -77,9 +78,10 @@ final class Terminal {
                             .redirectErrorStream(true)
                             .start();
             shell.getOutputStream().close();
-            String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(shell.waitFor()).as(said).isZero();
-            return said;
+            String message =
+                    new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(shell.waitFor()).as(message).isZero();
+            return message;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

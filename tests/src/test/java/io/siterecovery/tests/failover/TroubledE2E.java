@@ -27,20 +27,20 @@ import org.junit.jupiter.api.Test;
 @Tag("lengthy")
 class TroubledE2E {
 
-    private static final List<Trouble> TROUBLES = List.of(Trouble.values());
+    private static final List<Trouble> FAULTS = List.of(Trouble.values());
     private static final int GROUPS = 4;
     private static final int VMS = 2;
     private static final String NAMESPACE = "production";
     private static final Duration TO_THE_END = Duration.ofSeconds(200);
 
     @Test
-    void three_failovers_in_trouble_end_as_they_should() {
+    void three_failovers_with_faults_end_correctly() {
         move(3, new Random(6));
     }
 
     @Tag("full")
     @Test
-    void fifty_failovers_in_trouble_end_as_they_should() {
+    void fifty_failovers_with_faults_end_correctly() {
         move(50, new Random(50));
     }
 
@@ -54,12 +54,12 @@ class TroubledE2E {
                                                     NAMESPACE,
                                                     g,
                                                     vms(g).toArray(String[]::new))));
-            for (int ordered = 0; ordered < failovers; ) {
+            for (int requested = 0; requested < failovers; ) {
                 List<String> moved =
-                        groups().limit(Math.min(failovers - ordered, 1 + random.nextInt(GROUPS)))
+                        groups().limit(Math.min(failovers - requested, 1 + random.nextInt(GROUPS)))
                                 .toList();
-                new Round(in, random, ordered).play(moved);
-                ordered += moved.size();
+                new Round(in, random, requested).play(moved);
+                requested += moved.size();
             }
         }
     }
@@ -83,22 +83,22 @@ class TroubledE2E {
 
         void play(List<String> moved) {
             groups().forEach(g -> healthy(holder(g), NAMESPACE, g));
-            List<String> orders = moved.stream().map(this::order).toList();
+            List<String> requests = moved.stream().map(this::request).toList();
             List<String> trace = new ArrayList<>();
             for (int faults = 1 + dice.nextInt(3); faults > 0; faults--) {
                 last(Duration.ofMillis(dice.nextInt(1_500)));
-                Trouble fault = TROUBLES.get(dice.nextInt(TROUBLES.size()));
+                Trouble fault = FAULTS.get(dice.nextInt(FAULTS.size()));
                 Duration length = Duration.ofMillis(500 + dice.nextInt(5_000));
                 trace.add(fault + " for " + length.toMillis() + " ms");
                 fault.befall(in, length);
             }
-            String told = "round from order " + number + " on: " + trace;
-            orders.forEach(order -> ends(order, told));
-            groups().forEach(g -> runsWhereItIsHeld(g, told));
-            assertThat(broken()).as(told).isEmpty();
+            String reported = "round from order " + number + " on: " + trace;
+            requests.forEach(request -> ends(request, reported));
+            groups().forEach(g -> runsWhereItIsHeld(g, reported));
+            assertThat(broken()).as(reported).isEmpty();
         }
 
-        private String order(String group) {
+        private String request(String group) {
             Kubectl source = holder(group);
             boolean away = source == in.primary;
             String name = group + "-" + number;
@@ -107,29 +107,29 @@ class TroubledE2E {
         }
 
         /** I3: Completed, or Failed with a reason. */
-        private void ends(String order, String told) {
-            await(told)
+        private void ends(String request, String reported) {
+            await(reported)
                     .atMost(TO_THE_END)
                     .untilAsserted(
                             () ->
-                                    assertThat(status(order))
-                                            .as(order)
+                                    assertThat(status(request))
+                                            .as(request)
                                             .matches("(?s)(Completed|Failed) .+"));
         }
 
-        private String status(String order) {
+        private String status(String request) {
             return in.quorum.ok(
                     "get",
                     "failover",
-                    order,
+                    request,
                     "-n",
                     "dr-prod",
                     "-o",
                     "jsonpath={.status.state} {.status.message}");
         }
 
-        private void runsWhereItIsHeld(String group, String told) {
-            await(told)
+        private void runsWhereItIsHeld(String group, String reported) {
+            await(reported)
                     .atMost(TIMEOUT)
                     .untilAsserted(
                             () -> {

@@ -10,8 +10,8 @@ import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static io.siterecovery.tests.failover.FailoverWorld.refusal;
 import static io.siterecovery.tests.failover.FailoverWorld.signal;
-import static io.siterecovery.tests.failover.ProtectedVms.HUB;
 import static io.siterecovery.tests.failover.ProtectedVms.NAMESPACE;
+import static io.siterecovery.tests.failover.ProtectedVms.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,10 +42,10 @@ class TwoClustersE2E {
             completes(in.dr, NAMESPACE, "on-my-word");
             in.world.powerOn("cluster1");
             healthy(in.dr, NAMESPACE, "shop");
-            in.quorum.apply(failover(CANONICAL, HUB, "back", "shop", "cluster1"));
-            completes(in.quorum, HUB, "back");
-            in.quorum.apply(failover(CANONICAL, HUB, "away", "shop", "cluster2"));
-            completes(in.quorum, HUB, "away");
+            in.quorum.apply(failover(CANONICAL, QUORUM, "back", "shop", "cluster1"));
+            completes(in.quorum, QUORUM, "back");
+            in.quorum.apply(failover(CANONICAL, QUORUM, "away", "shop", "cluster2"));
+            completes(in.quorum, QUORUM, "away");
             healthy(in.dr, NAMESPACE, "shop");
 
             long controlPlane = in.world.controlPlanePid();
@@ -60,13 +60,13 @@ class TwoClustersE2E {
             await().atMost(TIMEOUT)
                     .until(() -> owned(in).contains("kubectl delete groupownership ledger.shop"));
             assertThat(phase(in.primary, NAMESPACE, "shop")).isEqualTo("Running");
-            in.quorum.ok("delete", "groupownership", "ledger.shop", "-n", HUB, "--timeout=60s");
+            in.quorum.ok("delete", "groupownership", "ledger.shop", "-n", QUORUM, "--timeout=60s");
             healthy(in.primary, NAMESPACE, "shop");
             assertThat(phase(in.dr, NAMESPACE, "shop")).isEmpty();
 
-            in.quorum.apply(failover(CANONICAL, HUB, "last", "shop", "cluster2"));
-            completes(in.quorum, HUB, "last");
-            in.quorum.ok("delete", "protect", "protect-shop", "-n", HUB, "--wait=false");
+            in.quorum.apply(failover(CANONICAL, QUORUM, "last", "shop", "cluster2"));
+            completes(in.quorum, QUORUM, "last");
+            in.quorum.ok("delete", "protect", "protect-shop", "-n", QUORUM, "--wait=false");
             await().atMost(TIMEOUT)
                     .until(() -> vms.message("shop").contains("remove it from the group first"));
             in.primary.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
@@ -78,7 +78,7 @@ class TwoClustersE2E {
                                             .contains("copy-of"));
             in.dr.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
             in.quorum.ok(
-                    "wait", "--for=delete", "protect/protect-shop", "-n", HUB, "--timeout=300s");
+                    "wait", "--for=delete", "protect/protect-shop", "-n", QUORUM, "--timeout=300s");
             assertThat(ProtectedVms.claim(in.dr, "shop")).isEqualTo("shop-disk-backing");
             vms.runs(in.dr, "shop");
             assertThat(vms.lost()).isEmpty();

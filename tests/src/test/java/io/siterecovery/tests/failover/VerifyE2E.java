@@ -139,7 +139,7 @@ class VerifyE2E {
     }
 
     @Test
-    void what_cannot_work_is_refused_before_anything_is_created() throws Exception {
+    void an_impossible_verification_is_refused_before_anything_is_created() throws Exception {
         assertThat(new Run(admin, "prod -n default --storage-class linstor-local").end(1))
                 .contains("storage class linstor-local has one replica");
         assertThat(new Run(admin, "prod -n default --storage-class gold").end(1))

@@ -120,7 +120,7 @@ final class VmHistories {
             if (!entry.resource().equals(VMS)) {
                 continue;
             }
-            boolean runs = !entry.verb().equals("delete") && isWishedRunning(entry.object());
+            boolean runs = !entry.verb().equals("delete") && isDesiredRunning(entry.object());
             boolean before = Boolean.TRUE.equals(ran.put(shown(entry), runs));
             if (runs && !before && isOurs(entry) && !isHeld(entry, site, ownerships)) {
                 started.add(site.name() + ": " + shown(entry) + " was started by " + entry.user());
@@ -144,7 +144,7 @@ final class VmHistories {
                 .isPresent();
     }
 
-    private static boolean isWishedRunning(JsonNode vm) {
+    private static boolean isDesiredRunning(JsonNode vm) {
         JsonNode spec = vm.path("spec");
         return spec.has("running")
                 ? spec.path("running").asBoolean()

@@ -41,24 +41,23 @@ class HelpPagesTest {
 
     @Test
     void each_page_is_what_its_program_says() throws Exception {
-        Map<String, String> said = new TreeMap<>();
+        Map<String, String> reported = new TreeMap<>();
         for (Path script : programs()) {
             var main = MAIN.matcher(Files.readString(script));
             assertThat(main.find()).as("%s runs a class of ours", script).isTrue();
-            ask(main.group(1), List.of(), script.getFileName().toString(), said);
+            ask(main.group(1), List.of(), script.getFileName().toString(), reported);
         }
-        said.put(SIMULATE + ".txt", page(SIMULATE));
+        reported.put(SIMULATE + ".txt", page(SIMULATE));
         if (Boolean.getBoolean("help.write")) {
-            write(said);
+            write(reported);
         }
         assertThat(pages())
                 .as("bin/help is out of date; write it anew with: %s", WRITE)
-                .isEqualTo(said);
+                .isEqualTo(reported);
     }
 
     @Test
-    void scripts_answer_where_nothing_is_built_and_nothing_can_be(@TempDir Path clone)
-            throws Exception {
+    void scripts_print_their_help_without_a_build(@TempDir Path clone) throws Exception {
         Files.createDirectories(clone.resolve("bin/help"));
         for (Path script : scripts()) {
             Files.copy(script, clone.resolve("bin").resolve(script.getFileName()));
@@ -91,18 +90,18 @@ class HelpPagesTest {
     }
 
     private static void ask(
-            String main, List<String> subcommand, String page, Map<String, String> said)
+            String main, List<String> subcommand, String page, Map<String, String> reported)
             throws Exception {
         List<String> arguments = new ArrayList<>(subcommand);
         arguments.add("--help");
-        String answer = run(ROOT, java(main, arguments));
-        said.put(page + ".txt", answer);
-        for (String further : subcommands(answer)) {
+        String response = run(ROOT, java(main, arguments));
+        reported.put(page + ".txt", response);
+        for (String further : subcommands(response)) {
             ask(
                     main,
                     Stream.concat(subcommand.stream(), Stream.of(further)).toList(),
                     page + "-" + further,
-                    said);
+                    reported);
         }
     }
 
@@ -145,10 +144,13 @@ class HelpPagesTest {
         builder.environment().put("PATH", "/usr/bin:/bin");
         Process process = builder.redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String response =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as("%s: %s", List.of(command), answer).isEqualTo(exitCode);
-        return answer;
+        assertThat(process.exitValue())
+                .as("%s: %s", List.of(command), response)
+                .isEqualTo(exitCode);
+        return response;
     }
 
     private static List<Path> scripts() throws IOException {
@@ -175,12 +177,12 @@ class HelpPagesTest {
         return pages;
     }
 
-    private static void write(Map<String, String> said) throws IOException {
+    private static void write(Map<String, String> reported) throws IOException {
         Files.createDirectories(PAGES);
         for (String old : pages().keySet()) {
             Files.delete(PAGES.resolve(old));
         }
-        for (Map.Entry<String, String> page : said.entrySet()) {
+        for (Map.Entry<String, String> page : reported.entrySet()) {
             Files.writeString(PAGES.resolve(page.getKey()), page.getValue());
         }
     }

@@ -81,8 +81,8 @@ class ArchiveIT {
         if (!process.waitFor(20, TimeUnit.MINUTES)) {
             process.destroyForcibly();
         }
-        String said = Files.readString(out, StandardCharsets.UTF_8);
-        assertThat(process.exitValue()).as(said).isEqualTo(exit);
-        return said;
+        String message = Files.readString(out, StandardCharsets.UTF_8);
+        assertThat(process.exitValue()).as(message).isEqualTo(exit);
+        return message;
     }
 }

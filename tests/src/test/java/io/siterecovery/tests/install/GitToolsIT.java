@@ -216,8 +216,8 @@ class GitToolsIT {
     }
 
     private static void apply(String manifest) {
-        var answer = cluster.kubectl().apply(manifest);
-        assertThat(answer.exit()).as(answer.err()).isZero();
+        var result = cluster.kubectl().apply(manifest);
+        assertThat(result.exit()).as(result.err()).isZero();
     }
 
     private static String inGit(String name, String version) {

@@ -187,9 +187,9 @@ class InstallationIT {
                         + " \"tenantManager\": {\"kafkaReplication\": 1}}}'";
         String check = playbook + " --check --diff";
         if (checks) {
-            List<Long> before = writesOfPeople();
+            List<Long> before = writesOfUsers();
             quorum.type(check);
-            assertThat(writesOfPeople()).isEqualTo(before);
+            assertThat(writesOfUsers()).isEqualTo(before);
         }
         quorum.type(playbook);
         quorum.type(
@@ -199,7 +199,7 @@ class InstallationIT {
         }
     }
 
-    private List<Long> writesOfPeople() {
+    private List<Long> writesOfUsers() {
         return servers.stream().map(server -> server.writesOf("admin")).toList();
     }
 

@@ -68,9 +68,10 @@ class MonitoringFilesTest {
             Assumptions.abort("promtool is not on the PATH (Debian: the package prometheus)");
             return;
         }
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String message =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(process.exitValue()).as(said).isZero();
+        assertThat(process.exitValue()).as(message).isZero();
     }
 
     private static Set<String> words(Pattern pattern, String file) throws Exception {

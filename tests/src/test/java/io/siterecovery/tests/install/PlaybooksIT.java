@@ -84,7 +84,7 @@ class PlaybooksIT {
     /** The command is the one that the page prints, without the settings of Kafka. */
     @Test
     @Order(2)
-    void what_is_missing_is_said_and_nothing_changes() throws Exception {
+    void a_missing_prerequisite_is_named_and_nothing_changes() throws Exception {
         String printed =
                 PrintedCommands.of("docs/install.md")
                         .startingWith("ansible-playbook site-recovery-infra.yml")
@@ -298,8 +298,8 @@ class PlaybooksIT {
         if (!process.waitFor(8, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
         }
-        String said = Files.readString(out, StandardCharsets.UTF_8);
-        assertThat(process.exitValue()).as(said).isEqualTo(exit);
-        return said;
+        String message = Files.readString(out, StandardCharsets.UTF_8);
+        assertThat(process.exitValue()).as(message).isEqualTo(exit);
+        return message;
     }
 }

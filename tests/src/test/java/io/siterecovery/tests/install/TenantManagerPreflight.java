@@ -12,7 +12,7 @@ import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.Limits;
-import io.siterecovery.tenants.core.Preflight.Check;
+import io.siterecovery.tenants.core.OnboardingPreflight.Check;
 import io.siterecovery.tenants.core.RequiredPermission;
 import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.reconciler.ClusterChecks;

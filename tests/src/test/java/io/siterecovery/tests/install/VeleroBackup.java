@@ -45,11 +45,11 @@ record VeleroBackup(String namespace, List<JsonNode> objects) {
             (read.has("items") ? read.path("items").valueStream() : Stream.of(read))
                     .forEach(objects::add);
         }
-        objects.sort(Comparator.comparing(VeleroBackup::place));
+        objects.sort(Comparator.comparing(VeleroBackup::location));
         return new VeleroBackup(namespace, objects);
     }
 
-    private static String place(JsonNode object) {
+    private static String location(JsonNode object) {
         String kind = object.path("kind").asText();
         int first = FIRST.indexOf(kind);
         return first < 0 ? kind : String.valueOf(first);

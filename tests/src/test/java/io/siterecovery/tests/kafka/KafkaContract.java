@@ -100,17 +100,17 @@ abstract class KafkaContract {
                 write(producer, "compacted", "goes", "value " + i);
             }
             write(producer, "compacted", "goes", null);
-            List<List<ConsumerRecord<String, String>>> seen = new ArrayList<>();
+            List<List<ConsumerRecord<String, String>>> observed = new ArrayList<>();
             soon().until(
                             () -> {
                                 // A segment is closed and compacted only when the next one begins.
                                 write(producer, "compacted", "next", "segment");
-                                seen.add(readAll("compacted"));
-                                return valuesOf("goes", seen.getLast()).isEmpty();
+                                observed.add(readAll("compacted"));
+                                return valuesOf("goes", observed.getLast()).isEmpty();
                             });
-            assertThat(valuesOf("stays", seen.getLast())).containsExactly("value 49");
+            assertThat(valuesOf("stays", observed.getLast())).containsExactly("value 49");
             // Between the two writes, late readers see the key without a value.
-            assertThat(seen)
+            assertThat(observed)
                     .anySatisfy(
                             all ->
                                     assertThat(valuesOf("goes", all))
@@ -167,7 +167,7 @@ abstract class KafkaContract {
     }
 
     @Test
-    void the_ends_of_a_topic_are_told_exactly() throws Exception {
+    void the_ends_of_a_topic_are_reported_exactly() throws Exception {
         topic("ends", 1, Map.of());
         var partition = new TopicPartition("ends", 0);
         assertThat(end(partition)).isZero();
@@ -260,7 +260,7 @@ abstract class KafkaContract {
     void quotas_of_a_user_can_be_set_read_and_taken_back() throws Exception {
         user("dr-q.reader", "secret");
         var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "dr-q.reader"));
-        Map<String, Double> wished =
+        Map<String, Double> desired =
                 Map.of(
                         "consumer_byte_rate",
                         1_048_576.0,
@@ -268,18 +268,18 @@ abstract class KafkaContract {
                         524_288.0,
                         "request_percentage",
                         25.0);
-        quotas(entity, wished);
-        soon().until(() -> wished.equals(quotas("dr-q.reader").get(entity)));
+        quotas(entity, desired);
+        soon().until(() -> desired.equals(quotas("dr-q.reader").get(entity)));
         Map<String, @Nullable Double> none = new HashMap<>();
-        wished.keySet().forEach(name -> none.put(name, null));
+        desired.keySet().forEach(name -> none.put(name, null));
         quotas(entity, none);
         soon().until(() -> quotas("dr-q.reader").isEmpty());
     }
 
-    private void quotas(ClientQuotaEntity entity, Map<String, ? extends @Nullable Double> wished)
+    private void quotas(ClientQuotaEntity entity, Map<String, ? extends @Nullable Double> desired)
             throws Exception {
         var operations =
-                wished.entrySet().stream()
+                desired.entrySet().stream()
                         .map(one -> new ClientQuotaAlteration.Op(one.getKey(), one.getValue()))
                         .toList();
         get(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, operations))).all());
@@ -347,7 +347,7 @@ abstract class KafkaContract {
                 .pollInterval(Duration.ofMillis(50));
     }
 
-    static <T> T get(KafkaFuture<T> answer) throws Exception {
-        return answer.get(20, TimeUnit.SECONDS);
+    static <T> T get(KafkaFuture<T> result) throws Exception {
+        return result.get(20, TimeUnit.SECONDS);
     }
 }

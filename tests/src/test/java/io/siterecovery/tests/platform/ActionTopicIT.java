@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.Topics;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.tenants.adapter.KafkaAccess;
-import io.siterecovery.tenants.core.KafkaPlan;
+import io.siterecovery.tenants.core.KafkaResources;
 import io.siterecovery.tenants.core.Limits;
 import io.siterecovery.tests.kafka.TestKafka;
 import io.vertx.core.Vertx;
@@ -47,8 +47,9 @@ class ActionTopicIT {
                 KafkaAccess access = tenantManager(vertx, kafka)) {
             List.of(POOLED, CONTROLLER, READER, AGENTS)
                     .forEach(user -> kafka.createUser(user, PASSWORD));
-            KafkaPlan pooled = KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of(SITE));
-            List.of(pooled, KafkaPlan.ofSite(SITE), KafkaPlan.ofSite(OTHER_SITE))
+            KafkaResources pooled =
+                    KafkaResources.ofDeployment("prod", Limits.DEFAULTS, Set.of(SITE));
+            List.of(pooled, KafkaResources.ofSite(SITE), KafkaResources.ofSite(OTHER_SITE))
                     .forEach(access::ensure);
             // The ACL that installations had before there were actions.
             kafka.allow(POOLED, topics("dr-"), AclOperation.WRITE, AclOperation.DESCRIBE);

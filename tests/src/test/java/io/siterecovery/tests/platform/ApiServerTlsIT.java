@@ -89,10 +89,10 @@ class ApiServerTlsIT {
     @ValueSource(strings = {"x25519", "secp256r1", "secp384r1"})
     void agrees_with_a_server_that_has_one_key_exchange_only(String group) throws Exception {
         ApiServer api = serve(group, null);
-        ObjectNode order = JsonNodeFactory.instance.objectNode();
-        order.put("kind", "Failover");
+        ObjectNode request = JsonNodeFactory.instance.objectNode();
+        request.put("kind", "Failover");
 
-        assertThat(api.create("/orders", order)).isEqualTo(order);
+        assertThat(api.create("/orders", request)).isEqualTo(request);
         assertThat(api.get("/version").isObject()).isTrue();
     }
 
@@ -186,9 +186,10 @@ class ApiServerTlsIT {
                             .getRequestedServerNames()
                             .forEach(sni -> requestedName = ((SNIHostName) sni).getAsciiName());
                     byte[] sent = exchange.getRequestBody().readAllBytes();
-                    byte[] answer = sent.length > 0 ? sent : "{}".getBytes(StandardCharsets.UTF_8);
-                    exchange.sendResponseHeaders(200, answer.length);
-                    exchange.getResponseBody().write(answer);
+                    byte[] response =
+                            sent.length > 0 ? sent : "{}".getBytes(StandardCharsets.UTF_8);
+                    exchange.sendResponseHeaders(200, response.length);
+                    exchange.getResponseBody().write(response);
                     exchange.close();
                 });
         started.start();

@@ -189,13 +189,14 @@ final class BadOrders {
     }
 
     private void set(String pointer, JsonNode value, String what) {
-        ObjectNode order = good.deepCopy();
+        ObjectNode request = good.deepCopy();
         int last = pointer.lastIndexOf('/');
         String parent = pointer.substring(0, last);
-        ObjectNode at = parent.isEmpty() ? order : order.withObject(parent);
+        ObjectNode at = parent.isEmpty() ? request : request.withObject(parent);
         at.set(pointer.substring(last + 1), value);
-        String told = what.startsWith("a field that is none") || value.isNull() ? "" : top(pointer);
-        all.add(new Bad(pointer + " " + what, order.toString(), told));
+        String reported =
+                what.startsWith("a field that is none") || value.isNull() ? "" : top(pointer);
+        all.add(new Bad(pointer + " " + what, request.toString(), reported));
     }
 
     private static String top(String pointer) {

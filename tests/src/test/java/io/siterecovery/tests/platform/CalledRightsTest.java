@@ -68,7 +68,7 @@ class CalledRightsTest {
                 calls("io.siterecovery.failover", "io.siterecovery.watchers");
         assertThat(calls).hasSizeGreaterThan(50);
         calls.forEach(
-                (call, places) -> {
+                (call, locations) -> {
                     Set<String> there = quorum.getOrDefault(call.resource(), Set.of());
                     Set<String> here = site.getOrDefault(call.resource(), Set.of());
                     boolean allowed =
@@ -78,7 +78,7 @@ class CalledRightsTest {
                                 default ->
                                         there.contains(call.verb()) || here.contains(call.verb());
                             };
-                    assertThat(allowed).as("%s, by %s", call, places).isTrue();
+                    assertThat(allowed).as("%s, by %s", call, locations).isTrue();
                 });
     }
 

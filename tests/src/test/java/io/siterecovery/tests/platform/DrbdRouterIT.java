@@ -32,12 +32,12 @@ class DrbdRouterIT extends WatchersScene {
         volume("pvc-1", "production");
         state(site, "n1", "pvc-1");
         state(site, "n1", "pvc-2");
-        beat(site, "n1");
+        heartbeat(site, "n1");
         world.startControlPlane();
         Reading prod = world.read(Topics.drbd("prod"));
         Reading staging = world.read(Topics.drbd("staging"));
         awaitKey(prod, "cluster1/n1/pvc-1");
-        soon().until(() -> beatOf(prod) == sequence);
+        soon().until(() -> heartbeatOf(prod) == sequence);
         assertThat(prod.latest()).doesNotContainKey("cluster1/n1/pvc-2");
 
         volume("pvc-2", "staging");
@@ -64,8 +64,8 @@ class DrbdRouterIT extends WatchersScene {
                                 null,
                                 headers(EventType.DRBD_RESOURCE, "n1/pvc-1", ++sequence)));
         soon().until(() -> !prod.latest().containsKey("cluster1/n1/pvc-1"));
-        beat(site, "n1");
-        soon().until(() -> beatOf(prod) == sequence);
+        heartbeat(site, "n1");
+        soon().until(() -> heartbeatOf(prod) == sequence);
         assertThat(prod.all()).noneMatch(event -> event.key().contains("pvc-2"));
     }
 
@@ -73,20 +73,20 @@ class DrbdRouterIT extends WatchersScene {
     void a_site_is_listened_to_for_others_when_a_deployment_leaves() throws Exception {
         String site = Topics.siteDrbd(world.primary.kubeSystemUid().substring(0, 12));
         state(site, "n1", "pvc-1");
-        beat(site, "n1");
+        heartbeat(site, "n1");
         world.startControlPlane();
         Reading prod = world.read(Topics.drbd("prod"));
-        soon().until(() -> beatOf(prod) == sequence);
+        soon().until(() -> heartbeatOf(prod) == sequence);
         world.deployment("staging", "staging");
         Reading staging = world.read(Topics.drbd("staging"));
-        soon().until(() -> beatOf(staging) == sequence);
+        soon().until(() -> heartbeatOf(staging) == sequence);
 
         get(world.onQuorum.delete(ResourceKind.PROTECTION_ZONE, "dr-prod", "prod", null));
         soon().until(
                         () -> {
                             state(site, "n1", "pvc-1");
-                            beat(site, "n1");
-                            return beatOf(staging) > beatOf(prod) + 20;
+                            heartbeat(site, "n1");
+                            return heartbeatOf(staging) > heartbeatOf(prod) + 20;
                         });
     }
 
@@ -96,7 +96,7 @@ class DrbdRouterIT extends WatchersScene {
         vm("production", "web");
         volume("pvc-1", "production");
         state(site, "n1", "pvc-1");
-        beat(site, "n1");
+        heartbeat(site, "n1");
         world.startControlPlane();
         Reading facts = world.read(Topics.clusters("prod"));
         Reading routed = world.read(Topics.drbd("prod"));
@@ -162,7 +162,7 @@ class DrbdRouterIT extends WatchersScene {
                                 headers(EventType.DRBD_RESOURCE, key, sequence)));
     }
 
-    private void beat(String topic, String node) throws Exception {
+    private void heartbeat(String topic, String node) throws Exception {
         AgentBeat heartbeat = new AgentBeat(node, "inc", sequence, true, Instant.EPOCH, Map.of());
         get(
                 world.events
@@ -179,7 +179,7 @@ class DrbdRouterIT extends WatchersScene {
                 "inc-" + sequence, type, "/test", key, Instant.EPOCH, null, sequence, null);
     }
 
-    private static long beatOf(Reading reading) {
+    private static long heartbeatOf(Reading reading) {
         if (reading.latest().get("cluster1") instanceof RoutedBeats heartbeats) {
             RoutedBeats.RoutedBeat heartbeat = heartbeats.beats().get("n1");
             return heartbeat != null && heartbeat.complete() ? heartbeat.sequence() : -1;

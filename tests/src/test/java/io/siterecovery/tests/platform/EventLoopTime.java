@@ -23,17 +23,17 @@ final class EventLoopTime implements AutoCloseable {
 
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private final long most;
+    private final long max;
     private final List<Look> loops = new ArrayList<>();
     private final List<Future<?>> looks = new ArrayList<>();
     private final List<String> late = new ArrayList<>();
     private final ScheduledExecutorService sampling = Executors.newSingleThreadScheduledExecutor();
 
     /**
-     * @param most processor time of one task
+     * @param max processor time of one task
      */
-    EventLoopTime(Vertx vertx, Duration most) {
-        this.most = most.toNanos();
+    EventLoopTime(Vertx vertx, Duration max) {
+        this.max = max.toNanos();
         for (EventExecutor loop : ((VertxInternal) vertx).nettyEventLoopGroup()) {
             Look look = new Look();
             loops.add(look);
@@ -58,7 +58,7 @@ final class EventLoopTime implements AutoCloseable {
         for (Look loop : loops) {
             Thread thread = loop.thread;
             if (thread != null
-                    && THREADS.getThreadCpuTime(thread.threadId()) - loop.since > most / 2) {
+                    && THREADS.getThreadCpuTime(thread.threadId()) - loop.since > max / 2) {
                 loop.doing = Arrays.toString(thread.getStackTrace());
             }
         }
@@ -78,7 +78,7 @@ final class EventLoopTime implements AutoCloseable {
         @Override
         public void run() {
             long now = THREADS.getCurrentThreadCpuTime();
-            if (thread != null && now - since > most) {
+            if (thread != null && now - since > max) {
                 late(now - since, doing);
             }
             since = now;

@@ -8,7 +8,7 @@ import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.core.KafkaCredential;
-import io.siterecovery.tenants.core.KafkaPlan;
+import io.siterecovery.tenants.core.KafkaResources;
 import io.siterecovery.tenants.core.Limits;
 import io.siterecovery.tests.kafka.TestKafka;
 import io.vertx.core.Context;
@@ -113,15 +113,15 @@ class HostedKafkaIT {
 
     @Test
     void topics_are_created_and_users_are_brought() throws Exception {
-        KafkaPlan plan = KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of());
+        KafkaResources resources = KafkaResources.ofDeployment("prod", Limits.DEFAULTS, Set.of());
         String user = "dr-prod.reader-a";
-        Set<String> names = new HashSet<>(plan.names());
-        names.add(KafkaPlan.userNamed(user));
+        Set<String> names = new HashSet<>(resources.names());
+        names.add(KafkaResources.userNamed(user));
         assertThat(on(() -> access.missing(names))).contains("topic dr-prod.operations");
         on(
                 () -> {
-                    access.ensure(plan);
-                    access.ensure(KafkaPlan.ofPlatform());
+                    access.ensure(resources);
+                    access.ensure(KafkaResources.ofPlatform());
                     return true;
                 });
         // Resources that the brokers do not show must not count as lost, because they would be

@@ -51,22 +51,23 @@ final class HostileKubeconfigs {
         String good = good(authority);
         Map<String, String> hostile = new TreeMap<>();
         for (String key : keys(trap)) {
-            for (String place :
+            for (String location :
                     List.of("root", "cluster-entry", "cluster", "user-entry", "user", "context")) {
-                hostile.put(place + " with " + key, good.replace("#" + place + "\n", key + "\n"));
+                hostile.put(
+                        location + " with " + key, good.replace("#" + location + "\n", key + "\n"));
             }
         }
         for (String server : servers(trap)) {
             hostile.put("server " + server, good.replace(HARMLESS, "'" + server + "'"));
         }
-        Kubeconfig meant = KubeconfigReader.read(good.getBytes(UTF_8));
-        hostile.values().removeIf(text -> means(text, meant));
+        Kubeconfig expected = KubeconfigReader.read(good.getBytes(UTF_8));
+        hostile.values().removeIf(text -> means(text, expected));
         return hostile;
     }
 
-    private static boolean means(String text, Kubeconfig meant) {
+    private static boolean means(String text, Kubeconfig expected) {
         try {
-            return KubeconfigReader.read(text.getBytes(UTF_8)).equals(meant);
+            return KubeconfigReader.read(text.getBytes(UTF_8)).equals(expected);
         } catch (Kubeconfig.Refused e) {
             return false;
         }

@@ -121,12 +121,12 @@ class HostileOrdersIT {
     }
 
     @Test
-    void malformed_orders_are_refused_by_name_without_effect_or_delay() throws Exception {
+    void malformed_requests_are_refused_by_name_without_effect_or_delay() throws Exception {
         String authority =
                 world.primary
                         .kubeconfig("tenant")
                         .replaceAll("(?s).*certificate-authority-data: (\\S+).*", "$1");
-        ObjectNode good = order(HostileKubeconfigs.good(authority));
+        ObjectNode good = request(HostileKubeconfigs.good(authority));
         Map<String, String> kubeconfigs = HostileKubeconfigs.all(authority, trap);
         List<Bad> bodies = BadOrders.all(good);
         assertThat(kubeconfigs).hasSizeGreaterThanOrEqualTo(60);
@@ -183,7 +183,7 @@ class HostileOrdersIT {
     private void refused(Map<String, String> kubeconfigs, List<Bad> bodies) throws Exception {
         List<String> wrong = new ArrayList<>();
         for (Map.Entry<String, String> hostile : kubeconfigs.entrySet()) {
-            String body = order(hostile.getValue()).toString();
+            String body = request(hostile.getValue()).toString();
             check(new Bad(hostile.getKey(), body, "/clusters/primary/kubeconfig"), wrong);
         }
         for (Bad bad : bodies) {
@@ -193,18 +193,18 @@ class HostileOrdersIT {
     }
 
     private void check(Bad bad, List<String> wrong) throws Exception {
-        Answer answer = send(bad.method(), "/api/v1/deployments" + bad.path(), bad.body());
+        Answer response = send(bad.method(), "/api/v1/deployments" + bad.path(), bad.body());
         boolean stable =
-                answer.code() >= 400
-                        && answer.code() <= 422
-                        && answer.type().equals("application/problem+json")
-                        && !answer.text().matches("(?s).*(Exception|\\tat |BEGIN CERT).*");
+                response.code() >= 400
+                        && response.code() <= 422
+                        && response.type().equals("application/problem+json")
+                        && !response.text().matches("(?s).*(Exception|\\tat |BEGIN CERT).*");
         if (!stable
-                || !JSON.readTree(answer.text())
+                || !JSON.readTree(response.text())
                         .path("pointer")
                         .asText()
                         .startsWith(bad.pointer())) {
-            wrong.add(bad.what() + ": " + answer);
+            wrong.add(bad.what() + ": " + response);
         }
     }
 
@@ -237,13 +237,13 @@ class HostileOrdersIT {
         assertThat(read).isEmpty();
     }
 
-    private static ObjectNode order(String kubeconfig) {
-        ObjectNode order = JSON.createObjectNode().put("name", "hostile");
-        ObjectNode clusters = order.putObject("clusters");
+    private static ObjectNode request(String kubeconfig) {
+        ObjectNode request = JSON.createObjectNode().put("name", "hostile");
+        ObjectNode clusters = request.putObject("clusters");
         for (String role : List.of("primary", "dr")) {
             clusters.putObject(role).put("name", role + "-site").put("kubeconfig", kubeconfig);
         }
-        return order;
+        return request;
     }
 
     private Answer send(String method, String path, String body) throws Exception {
@@ -254,11 +254,11 @@ class HostileOrdersIT {
                         .header("Content-Type", "application/json")
                         .method(method, BodyPublishers.ofString(body))
                         .build();
-        HttpResponse<String> answer = HTTP.send(request, BodyHandlers.ofString());
+        HttpResponse<String> response = HTTP.send(request, BodyHandlers.ofString());
         return new Answer(
-                answer.statusCode(),
-                answer.headers().firstValue("Content-Type").orElse(""),
-                answer.body());
+                response.statusCode(),
+                response.headers().firstValue("Content-Type").orElse(""),
+                response.body());
     }
 
     private String administrator() throws Exception {
@@ -277,18 +277,18 @@ class HostileOrdersIT {
                 world.onQuorum,
                 ResourceKind.SERVICE_ACCOUNT,
                 "{metadata: {name: " + name + ", namespace: default}}");
-        ObjectNode wish =
+        ObjectNode desired =
                 KubernetesJson.mapper()
                         .createObjectNode()
                         .put("apiVersion", "authentication.k8s.io/v1")
                         .put("kind", "TokenRequest");
-        wish.putObject("spec");
-        JsonNode answer =
+        desired.putObject("spec");
+        JsonNode response =
                 get(
                         world.onQuorum.review(
                                 "/api/v1/namespaces/default/serviceaccounts/" + name + "/token",
-                                wish));
-        return answer.at("/status/token").asText();
+                                desired));
+        return response.at("/status/token").asText();
     }
 
     private static int freePort() throws Exception {

@@ -61,10 +61,10 @@ class InspectionIT {
                         "hostNetwork: true, tolerations: [{operator: Exists, effect: NoSchedule}]");
             }
             List<String> found = List.of("default/default");
-            Linstor seen = inspect(vertx, kubeconfig).linstor();
-            assertThat(seen.inPodNetwork()).isEqualTo(found);
-            assertThat(seen.lockedOut()).isEqualTo(found);
-            assertThat(seen.controllers()).isEmpty();
+            Linstor inspection = inspect(vertx, kubeconfig).linstor();
+            assertThat(inspection.inPodNetwork()).isEqualTo(found);
+            assertThat(inspection.lockedOut()).isEqualTo(found);
+            assertThat(inspection.controllers()).isEmpty();
         } finally {
             get(vertx.close());
         }
@@ -81,7 +81,7 @@ class InspectionIT {
 
     private static InspectionResult.Reachable inspect(Vertx vertx, String kubeconfig)
             throws Exception {
-        CompletableFuture<InspectionResult> seen = new CompletableFuture<>();
+        CompletableFuture<InspectionResult> inspection = new CompletableFuture<>();
         VerticleBase look =
                 new VerticleBase() {
                     @Override
@@ -90,7 +90,7 @@ class InspectionIT {
                                 new AddressRules(
                                         List.of(),
                                         List.of(Cidr.parse("127.0.0.0/8"), Cidr.parse("::1/128")));
-                        seen.complete(
+                        inspection.complete(
                                 new Inspection(vertx, DEADLINE, List.of(), Clock.systemUTC())
                                         .of("site", SecretText.of(kubeconfig), loopback));
                         return Future.succeededFuture();
@@ -100,6 +100,6 @@ class InspectionIT {
                 vertx.deployVerticle(
                         look,
                         new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD)));
-        return (InspectionResult.Reachable) seen.get();
+        return (InspectionResult.Reachable) inspection.get();
     }
 }

@@ -122,7 +122,7 @@ class InterruptedOnboardingIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_steward_that_dies_beside_a_namespace_leaves_none(boolean thatIsDone) throws Exception {
-        process.accept(order("beside"));
+        process.accept(request("beside"));
         soon().until(() -> isMade("beside"));
         process.dieAt("delete", "namespaces", thatIsDone);
         delete("beside");
@@ -135,7 +135,7 @@ class InterruptedOnboardingIT {
     @Test
     void the_last_two_that_leave_a_cluster_together_leave_nothing_there() throws Exception {
         for (String name : List.of("one", "two")) {
-            process.accept(order(name));
+            process.accept(request(name));
         }
         soon().until(() -> isMade("one") && isMade("two"));
         delete("one");
@@ -149,7 +149,7 @@ class InterruptedOnboardingIT {
 
     @Test
     void each_deletion_is_an_event_and_objects_of_users_stay() throws Exception {
-        process.accept(order("told"));
+        process.accept(request("told"));
         soon().until(() -> isMade("told"));
         get(world.onQuorum.delete(Manifests.NETWORK_POLICY, "dr-told", "deny-all", null));
         apply(
@@ -193,7 +193,7 @@ class InterruptedOnboardingIT {
     /** No control plane runs the deployment here, so its groups are never released. */
     @Test
     void a_forced_removal_gives_groups_a_minute_and_takes_our_finalizers_off() throws Exception {
-        process.accept(order("stuck"));
+        process.accept(request("stuck"));
         soon().until(() -> isMade("stuck"));
         String held = "namespace: dr-stuck, finalizers: [siterecovery.trilio.io/protected]";
         apply(
@@ -250,7 +250,7 @@ class InterruptedOnboardingIT {
      * @param thatIsDone whether the write that a death comes at is
      */
     private void diesAtEach(int step, IntPredicate thatIsDone) throws Exception {
-        process.accept(order("whole"));
+        process.accept(request("whole"));
         soon().until(() -> isMade("whole"));
         List<String> whole = inventory("whole");
         assertThat(whole).hasSizeGreaterThan(20);
@@ -261,11 +261,11 @@ class InterruptedOnboardingIT {
         for (int write = 1; ; write += step) {
             String name = "t" + write;
             process.dieAt(write, thatIsDone.test(deaths));
-            orderUntilTaken(name);
+            requestUntilAccepted(name);
             soon().until(() -> process.isDead() || isMade(name));
             boolean died = process.isDead();
             takeOver();
-            orderUntilTaken(name);
+            requestUntilAccepted(name);
             soon().untilAsserted(
                             () ->
                                     assertThat(inventory(name))
@@ -301,19 +301,19 @@ class InterruptedOnboardingIT {
     }
 
     /** Sends the order again until it is answered. */
-    private void orderUntilTaken(String name) throws Exception {
+    private void requestUntilAccepted(String name) throws Exception {
         if (find(ResourceKind.SECRET, PLATFORM, "order-" + name)
                 || find(ResourceKind.PROTECTION_ZONE, "dr-" + name, name)) {
             return;
         }
         try {
-            process.accept(order(name));
+            process.accept(request(name));
         } catch (ExecutionException e) {
             assertThat(process.isDead()).as("%s", e.getCause()).isTrue();
         }
     }
 
-    private DeploymentRequest order(String name) {
+    private DeploymentRequest request(String name) {
         return new DeploymentRequest(
                 name,
                 null,

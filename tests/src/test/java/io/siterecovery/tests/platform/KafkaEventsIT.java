@@ -274,22 +274,22 @@ class KafkaEventsIT {
         EventWriter held = events.writer("prod", OptionalInt.of(1_024));
         String large = "x".repeat(900_000);
         for (int i = 0; i < 20; i++) {
-            get(held.publish(TOPIC, "c/Pod/n/much", said(large + i), headers("much")));
+            get(held.publish(TOPIC, "c/Pod/n/much", reported(large + i), headers("much")));
             if (held.written("prod") > 16 << 20) {
                 break;
             }
         }
         long end = get(held.endOffset(TOPIC));
-        Future<Long> first = held.publish(TOPIC, "c/Pod/n/k", said("first"), headers("k"));
-        Future<Long> last = held.publish(TOPIC, "c/Pod/n/k", said("last"), headers("k"));
+        Future<Long> first = held.publish(TOPIC, "c/Pod/n/k", reported("first"), headers("k"));
+        Future<Long> last = held.publish(TOPIC, "c/Pod/n/k", reported("last"), headers("k"));
 
         soon().until(first::failed);
-        get(events.writer().publish(TOPIC, "others", said(""), headers("others")));
+        get(events.writer().publish(TOPIC, "others", reported(""), headers("others")));
         assertThat(last.isComplete()).isFalse();
 
-        get(held.publish(Topics.operations("prod"), "step", said(""), headers("step")));
+        get(held.publish(Topics.operations("prod"), "step", reported(""), headers("step")));
         assertThat(get(last)).isEqualTo(end + 1);
-        get(held.publish(TOPIC, "c/Pod/n/next", said(large), headers("next")));
+        get(held.publish(TOPIC, "c/Pod/n/next", reported(large), headers("next")));
     }
 
     @Test
@@ -323,7 +323,7 @@ class KafkaEventsIT {
         }
     }
 
-    private static ReachabilityFact said(String message) {
+    private static ReachabilityFact reported(String message) {
         return new ReachabilityFact(true, false, Instant.EPOCH, "", message);
     }
 
@@ -336,7 +336,7 @@ class KafkaEventsIT {
     }
 
     private static ReachabilityFact fact(int i) {
-        return said("number " + i);
+        return reported("number " + i);
     }
 
     private static EventHeaders headers(String key) {

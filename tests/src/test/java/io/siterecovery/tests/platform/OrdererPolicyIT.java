@@ -66,14 +66,14 @@ class OrdererPolicyIT {
     }
 
     @Test
-    void an_order_in_the_name_of_another_user_is_refused() throws Exception {
+    void a_request_in_the_name_of_another_user_is_refused() throws Exception {
         try (KubernetesCluster ada = as("ada");
                 KubernetesCluster bob = as("bob")) {
-            order(ada, "hers", "ada");
-            order(ada, "unnamed", null);
-            assertThatThrownBy(() -> order(bob, "his", "ada"))
+            request(ada, "hers", "ada");
+            request(ada, "unnamed", null);
+            assertThatThrownBy(() -> request(bob, "his", "ada"))
                     .hasMessageContaining("names ada, but you are bob");
-            assertThatThrownBy(() -> order(bob, "copied", "ada", ResourceKind.ALIAS_FAILOVER))
+            assertThatThrownBy(() -> request(bob, "copied", "ada", ResourceKind.ALIAS_FAILOVER))
                     .hasMessageContaining("names ada, but you are bob");
         }
     }
@@ -82,8 +82,8 @@ class OrdererPolicyIT {
     void a_test_in_the_name_of_another_user_is_refused() throws Exception {
         try (KubernetesCluster ada = as("ada");
                 KubernetesCluster bob = as("bob")) {
-            order(ada, "hers", "ada", ResourceKind.TEST_FAILOVER);
-            assertThatThrownBy(() -> order(bob, "his", "ada", ResourceKind.TEST_FAILOVER))
+            request(ada, "hers", "ada", ResourceKind.TEST_FAILOVER);
+            assertThatThrownBy(() -> request(bob, "his", "ada", ResourceKind.TEST_FAILOVER))
                     .hasMessageContaining("names ada, but you are bob");
         }
     }
@@ -105,11 +105,11 @@ class OrdererPolicyIT {
     }
 
     @Test
-    void the_orderer_of_an_order_cannot_be_changed() throws Exception {
+    void the_requester_of_a_failover_cannot_be_changed() throws Exception {
         try (KubernetesCluster ada = as("ada");
                 KubernetesCluster bob = as("bob")) {
-            order(ada, "hers", "ada");
-            order(ada, "unnamed", null);
+            request(ada, "hers", "ada");
+            request(ada, "unnamed", null);
             for (String taken : List.of("hers", "unnamed")) {
                 assertThatThrownBy(() -> patch(bob, taken, JsonPatch.create().add(MARK, "bob")))
                         .hasMessageContaining("names bob");
@@ -121,15 +121,15 @@ class OrdererPolicyIT {
     @Test
     void a_backup_is_restored_with_the_names_of_others() throws Exception {
         try (KubernetesCluster velero = as("velero")) {
-            ObjectNode order = order("restored", "ada", ResourceKind.FAILOVER);
-            order.withObject("/metadata/annotations").put(ApiGroups.TAKEN_ON, "its former uid");
-            get(velero.create(ResourceKind.FAILOVER, KubernetesJson.object(order)));
+            ObjectNode request = request("restored", "ada", ResourceKind.FAILOVER);
+            request.withObject("/metadata/annotations").put(ApiGroups.TAKEN_ON, "its former uid");
+            get(velero.create(ResourceKind.FAILOVER, KubernetesJson.object(request)));
         }
     }
 
     /** Creates the order like kubectl, without an orderer. */
     @Test
-    void where_the_api_server_completes_orders_each_has_a_name() throws Exception {
+    void where_the_api_server_adds_the_requester_each_failover_has_one() throws Exception {
         try (KubernetesCluster admin = as("admin");
                 KubernetesCluster ada = as("ada")) {
             Path manifest = Path.of("..", "deploy", "policy-orders-of-all.yaml");
@@ -150,8 +150,8 @@ class OrdererPolicyIT {
                                     KubernetesJson.object(policy)));
                 }
             }
-            order(ada, "applied", null);
-            order(ada, "named", "ada");
+            request(ada, "applied", null);
+            request(ada, "named", "ada");
             for (String name : List.of("applied", "named")) {
                 GenericKubernetesResource made =
                         get(admin.get(ResourceKind.FAILOVER, "default", name)).orElseThrow();
@@ -177,31 +177,31 @@ class OrdererPolicyIT {
         get(user.patch(ResourceKind.FAILOVER, "default", name, patch));
     }
 
-    private static void order(KubernetesCluster user, String name, String by) throws Exception {
-        order(user, name, by, ResourceKind.FAILOVER);
+    private static void request(KubernetesCluster user, String name, String by) throws Exception {
+        request(user, name, by, ResourceKind.FAILOVER);
     }
 
-    private static void order(KubernetesCluster user, String name, String by, ResourceKind kind)
+    private static void request(KubernetesCluster user, String name, String by, ResourceKind kind)
             throws Exception {
-        get(user.create(kind, KubernetesJson.object(order(name, by, kind))));
+        get(user.create(kind, KubernetesJson.object(request(name, by, kind))));
     }
 
-    private static ObjectNode order(String name, String by, ResourceKind kind) {
-        ObjectNode order = KubernetesJson.mapper().createObjectNode();
-        order.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
-        ObjectNode metadata = order.putObject("metadata");
+    private static ObjectNode request(String name, String by, ResourceKind kind) {
+        ObjectNode request = KubernetesJson.mapper().createObjectNode();
+        request.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
+        ObjectNode metadata = request.putObject("metadata");
         metadata.put("name", name).put("namespace", "default");
         // Another annotation, so that a patch finds a place for one.
         ObjectNode annotations = metadata.putObject("annotations").put("note", "x");
         if (by != null) {
             annotations.put(ApiGroups.ORDERED_BY, by);
         }
-        ObjectNode spec = order.putObject("spec");
+        ObjectNode spec = request.putObject("spec");
         if (kind.equals(ResourceKind.TEST_FAILOVER)) {
             spec.putObject("protectionGroupRef").put("name", "web");
         } else {
             spec.put("protectionGroup", "web").put("targetCluster", "dr");
         }
-        return order;
+        return request;
     }
 }

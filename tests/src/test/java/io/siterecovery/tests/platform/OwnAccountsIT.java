@@ -10,7 +10,7 @@ import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.core.KafkaCredential;
-import io.siterecovery.tenants.core.KafkaPlan;
+import io.siterecovery.tenants.core.KafkaResources;
 import io.siterecovery.tenants.core.Limits;
 import io.siterecovery.tests.kafka.ListenersBroker;
 import io.vertx.core.Vertx;
@@ -104,7 +104,7 @@ class OwnAccountsIT {
 
     @Test
     void refused_rights_hold_up_neither_topics_nor_users() throws Exception {
-        access.ensure(KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of()));
+        access.ensure(KafkaResources.ofDeployment("prod", Limits.DEFAULTS, Set.of()));
         soon().until(
                         () ->
                                 broker.kafka()

@@ -282,9 +282,9 @@ class RoleWritesIT {
     }
 
     /** The name that the control plane believes, and the links that it follows from there. */
-    private static List<String> attribution(RawApi.Answer answer) throws IOException {
+    private static List<String> attribution(RawApi.Answer response) throws IOException {
         CustomResourceFact fact =
-                ResponseFacts.customResource(KubernetesJson.object((ObjectNode) answer.json()));
+                ResponseFacts.customResource(KubernetesJson.object((ObjectNode) response.json()));
         Map<String, String> annotations = fact.meta().annotations();
         return RequestPolicy.isRestored(fact) || !annotations.containsKey(ApiGroups.ORDERED_BY)
                 ? List.of()
@@ -357,7 +357,7 @@ class RoleWritesIT {
         String plural =
                 object.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie")
                         + "s";
-        RawApi.Answer answer =
+        RawApi.Answer response =
                 api.post(
                         (version.contains("/") ? "/apis/" : "/api/")
                                 + version
@@ -367,7 +367,7 @@ class RoleWritesIT {
                                 + "/"
                                 + plural,
                         object.toString());
-        assertThat(answer.code()).as(answer.text()).isEqualTo(201);
+        assertThat(response.code()).as(response.text()).isEqualTo(201);
     }
 
     private static String path(ResourceKind kind) {

@@ -91,7 +91,9 @@ final class StewardProcess implements AutoCloseable {
      */
     StewardProcess(TwoSites world, Configuration configuration, int run) throws Exception {
         String user = "steward-" + run;
-        world.quorum.faults().judgedBy((who, verb, resource) -> judge(who, user, verb, resource));
+        world.quorum
+                .faults()
+                .evaluatedBy((who, verb, resource) -> evaluate(who, user, verb, resource));
         byte[] kubeconfig =
                 world.quorum.kubeconfig(user, "system:masters").getBytes(StandardCharsets.UTF_8);
         quorum =
@@ -99,7 +101,7 @@ final class StewardProcess implements AutoCloseable {
                         vertx, "quorum", KubeconfigReader.read(kubeconfig), DEADLINE, null);
         DeletionEvents deletions =
                 new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
-        Quorum hub = new Quorum(quorum, deletions);
+        Quorum quorumCluster = new Quorum(quorum, deletions);
         kafka =
                 new KafkaAccess(
                         vertx,
@@ -110,7 +112,7 @@ final class StewardProcess implements AutoCloseable {
         context = virtualThreads(vertx);
         ClusterChecks checks =
                 new ClusterChecks(
-                        hub,
+                        quorumCluster,
                         new Inspection(vertx, DEADLINE, List.of(), clock),
                         new AgentHeartbeats(world.events.reader()),
                         new AddressRules(List.of(), List.of()),
@@ -119,7 +121,7 @@ final class StewardProcess implements AutoCloseable {
                 new DeploymentReconciler(
                         vertx,
                         context,
-                        hub,
+                        quorumCluster,
                         kafka,
                         checks,
                         configuration,
@@ -155,12 +157,12 @@ final class StewardProcess implements AutoCloseable {
     }
 
     /** Accepts an order like the API. */
-    void accept(DeploymentRequest order) throws Exception {
+    void accept(DeploymentRequest request) throws Exception {
         CompletableFuture<Boolean> accepted = new CompletableFuture<>();
         context.runOnContext(
                 _ -> {
                     try {
-                        steward.accept(order, Map.of());
+                        steward.accept(request, Map.of());
                         accepted.complete(true);
                     } catch (RuntimeException e) {
                         accepted.completeExceptionally(e);
@@ -177,7 +179,7 @@ final class StewardProcess implements AutoCloseable {
         vertx.close().await(10, TimeUnit.SECONDS);
     }
 
-    private Fault judge(String who, String user, String verb, String resource) {
+    private Fault evaluate(String who, String user, String verb, String resource) {
         if (!who.startsWith("steward-")
                 || !KUBERNETES_WRITES.contains(verb)
                 || resource.endsWith("reviews")

@@ -162,7 +162,7 @@ class WatchersIT extends WatchersScene {
     }
 
     @Test
-    void changes_are_told_and_what_is_unchanged_is_not() throws Exception {
+    void changes_are_reported_and_what_is_unchanged_is_not() throws Exception {
         vm("production", "web");
         world.startControlPlane();
         Reading prod = world.read(Topics.clusters("prod"));
@@ -254,7 +254,7 @@ class WatchersIT extends WatchersScene {
     }
 
     @Test
-    void a_site_that_is_away_is_said_to_be_and_comes_back_with_what_changed() throws Exception {
+    void an_unreachable_site_is_reported_and_returns_with_its_changes() throws Exception {
         vm("production", "web");
         world.startControlPlane();
         Reading prod = world.read(Topics.clusters("prod"));
@@ -309,7 +309,7 @@ class WatchersIT extends WatchersScene {
     }
 
     @Test
-    void an_attachment_is_told_although_its_volume_was_claimed_after_it() throws Exception {
+    void an_attachment_is_published_although_its_volume_was_bound_later() throws Exception {
         volume("pvc-1", "staging");
         attachment("at-1", "pvc-1");
         attachment("at-2", "pvc-2");
@@ -342,13 +342,13 @@ class WatchersIT extends WatchersScene {
                 .containsSubsequence(VM + "db", "cluster2/Secret/production/users");
     }
 
-    private void patchVm(String name, String wish) throws Exception {
+    private void patchVm(String name, String desired) throws Exception {
         get(
                 world.onPrimary.patch(
                         ResourceKind.VIRTUAL_MACHINE,
                         "production",
                         name,
-                        JsonPatch.create().replace("/spec/runStrategy", wish)));
+                        JsonPatch.create().replace("/spec/runStrategy", desired)));
     }
 
     private static String wish(Reading reading, String vm) {

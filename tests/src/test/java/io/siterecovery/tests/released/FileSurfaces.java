@@ -59,14 +59,14 @@ final class FileSurfaces {
         version.path("subresources")
                 .fieldNames()
                 .forEachRemaining(part -> surface.offer(subject, "subresource " + part));
-        int place = 0;
+        int position = 0;
         for (JsonNode column : version.path("additionalPrinterColumns")) {
-            place++;
+            position++;
             surface.offer(
                     subject,
                     "column %d %s (%s) %s%s"
                             .formatted(
-                                    place,
+                                    position,
                                     column.path("name").asText(),
                                     column.path("type").asText(),
                                     column.path("jsonPath").asText(),
@@ -107,7 +107,7 @@ final class FileSurfaces {
     private static void operation(
             Surface surface, JsonNode document, String subject, JsonNode path, JsonNode operation) {
         SchemaSurface request = new SchemaSurface(surface, document, true);
-        SchemaSurface answer = new SchemaSurface(surface, document, false);
+        SchemaSurface result = new SchemaSurface(surface, document, false);
         surface.offer(subject, "operation " + operation.path("operationId").asText());
         Stream.concat(
                         path.path("parameters").valueStream(),
@@ -135,13 +135,13 @@ final class FileSurfaces {
                 .forEach(
                         response -> {
                             String status = subject + " " + response.getKey();
-                            JsonNode resolved = answer.resolved(response.getValue());
+                            JsonNode resolved = result.resolved(response.getValue());
                             surface.offer(subject, "answers " + response.getKey());
                             resolved.path("headers")
                                     .fieldNames()
                                     .forEachRemaining(
                                             header -> surface.offer(status, "header " + header));
-                            contents(answer, status, resolved);
+                            contents(result, status, resolved);
                         });
     }
 

@@ -94,23 +94,23 @@ final class RecordedClusters implements AutoCloseable {
         try (exchange) {
             Matcher path = PATH.matcher(exchange.getRequestURI().getPath());
             String query = String.valueOf(exchange.getRequestURI().getQuery());
-            Optional<JsonNode> answer;
+            Optional<JsonNode> response;
             if (!path.matches() || path.group(3).endsWith("reviews")) {
-                answer = Optional.of(JSON.readTree("{\"status\":{\"allowed\":true}}"));
+                response = Optional.of(JSON.readTree("{\"status\":{\"allowed\":true}}"));
             } else if (query.contains("watch=true")) {
-                answer = Optional.of(JSON.createObjectNode().put("type", "ERROR"));
+                response = Optional.of(JSON.createObjectNode().put("type", "ERROR"));
             } else if (exchange.getRequestMethod().equals("GET")) {
-                answer = read(path, query);
+                response = read(path, query);
             } else {
-                answer =
+                response =
                         Optional.of(
                                 write(
                                         exchange.getRequestMethod(),
                                         path,
                                         JSON.readTree(exchange.getRequestBody())));
             }
-            byte[] body = JSON.writeValueAsBytes(answer.orElseGet(JSON::createObjectNode));
-            exchange.sendResponseHeaders(answer.isPresent() ? 200 : 404, body.length);
+            byte[] body = JSON.writeValueAsBytes(response.orElseGet(JSON::createObjectNode));
+            exchange.sendResponseHeaders(response.isPresent() ? 200 : 404, body.length);
             exchange.getResponseBody().write(body);
         }
     }

@@ -30,8 +30,8 @@ class SurfaceTest {
                 "at least 1 | at least 2 | failover: is new: ! at least 2 characters",
                 "at most 63 characters | matches ^a$ | failover: is new: ! matches ^a$",
             })
-    void a_break_is_told_with_its_subject(String old, String now, String told) {
-        assertThat(breaks(RELEASED.replace(old, now))).contains(told);
+    void a_break_is_reported_with_its_subject(String old, String now, String reported) {
+        assertThat(breaks(RELEASED.replace(old, now))).contains(reported);
     }
 
     @ParameterizedTest

@@ -91,7 +91,7 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
     /** The same for a write after which the standby object has this content. */
     String record(JsonNode written) {
         long count = latest().map(Digests::count).orElse(0L) + 1;
-        return count + " " + digest(written) + " " + digest(source) + " " + place(source);
+        return count + " " + digest(written) + " " + digest(source) + " " + location(source);
     }
 
     /** Whether the standby object has a record, and the latest one describes both objects. */
@@ -121,10 +121,10 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
 
     private static Optional<Matcher> read(JsonNode object) {
         return Optional.of(RECORD.matcher(annotation(object, ApiGroups.LAST_SYNC)))
-                .filter(record -> record.matches() && record.group(4).equals(place(object)));
+                .filter(record -> record.matches() && record.group(4).equals(location(object)));
     }
 
-    private static String place(JsonNode object) {
+    private static String location(JsonNode object) {
         return object.at("/metadata/namespace").asText()
                 + "/"
                 + object.at("/metadata/name").asText();

@@ -21,18 +21,18 @@ record ReversedCopy(JsonNode source, JsonNode found) {
 
     /** Whether {@code source} was copied from {@code found}. */
     boolean isOriginal() {
-        return ReversedCopy.note(found, ApiGroups.COPY_OF).isEmpty()
-                && note(source, ApiGroups.COPY_OF).equals(found.at("/metadata/uid").asText());
+        return ReversedCopy.annotate(found, ApiGroups.COPY_OF).isEmpty()
+                && annotate(source, ApiGroups.COPY_OF).equals(found.at("/metadata/uid").asText());
     }
 
     /**
      * Whether the original was changed since it was copied, and before it first followed the copy.
      */
     boolean isContested() {
-        String copied = note(source, ApiGroups.COPIED_SPEC);
+        String copied = annotate(source, ApiGroups.COPIED_SPEC);
         return isOriginal()
                 && !copied.isEmpty()
-                && !copied.equals(note(found, ApiGroups.CARRIED_SPEC))
+                && !copied.equals(annotate(found, ApiGroups.CARRIED_SPEC))
                 && !copied.equals(digest(found))
                 && !copied.equals(digest(beforeItsStop()))
                 && !DefinitionCopy.formerDigests(ResourceKind.VIRTUAL_MACHINE, found)
@@ -43,7 +43,7 @@ record ReversedCopy(JsonNode source, JsonNode found) {
      * An owner's stop replaces the run strategy, which only the copy remembers. That is no edit.
      */
     private JsonNode beforeItsStop() {
-        String strategy = note(source, ApiGroups.RUN_STRATEGY);
+        String strategy = annotate(source, ApiGroups.RUN_STRATEGY);
         if (strategy.isEmpty()
                 || !found.at("/spec/runStrategy").asText().equals(RunStrategy.HALTED)) {
             return found;
@@ -56,12 +56,12 @@ record ReversedCopy(JsonNode source, JsonNode found) {
     /**
      * Adds the annotations by which a later comparison recognises which of the two VMs was changed.
      */
-    void note(ObjectNode annotations) {
+    void annotate(ObjectNode annotations) {
         if (!isOriginal()) {
             annotations.put(ApiGroups.COPIED_SPEC, digest(source));
             return;
         }
-        String copied = note(source, ApiGroups.COPIED_SPEC);
+        String copied = annotate(source, ApiGroups.COPIED_SPEC);
         if (!copied.isEmpty()) {
             annotations.put(ApiGroups.CARRIED_SPEC, copied);
         }
@@ -71,13 +71,13 @@ record ReversedCopy(JsonNode source, JsonNode found) {
      * Records the revisions that a patch pins on the original although the user has not pinned
      * them, so that they are unpinned again.
      */
-    void notePins(ObjectNode patch) {
+    void recordPins(ObjectNode patch) {
         List<String> ours =
                 Stream.of("/spec/instancetype/revisionName", "/spec/preference/revisionName")
                         .filter(pin -> patch.at(pin).isTextual() && !source.at(pin).isTextual())
                         .map(pin -> patch.at(pin).asText())
                         .toList();
-        if (!ours.isEmpty() && note(found, ApiGroups.COPY_OF).isEmpty()) {
+        if (!ours.isEmpty() && annotate(found, ApiGroups.COPY_OF).isEmpty()) {
             patch.withObject("/metadata/annotations")
                     .put(ApiGroups.PINNED_REVISIONS, String.join(",", ours));
         }
@@ -87,7 +87,7 @@ record ReversedCopy(JsonNode source, JsonNode found) {
         return DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, vm);
     }
 
-    private static String note(JsonNode object, String key) {
+    private static String annotate(JsonNode object, String key) {
         return object.path("metadata").path("annotations").path(key).asText();
     }
 }

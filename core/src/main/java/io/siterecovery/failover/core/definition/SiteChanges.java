@@ -36,7 +36,7 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
      * The record is valid only until the source changes, because the site may then mutate the copy
      * differently.
      */
-    boolean areNoted() {
+    boolean areRecorded() {
         return !text.isEmpty()
                 && text.equals(DefinitionPolicy.annotation(copy, ApiGroups.SITE_CHANGES))
                 && ReversedCopy.digest(source)
@@ -44,8 +44,8 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
     }
 
     /** The merge patch that records the changes on the copy; empty if they are already recorded. */
-    Optional<ObjectNode> toNote() {
-        if (text.isEmpty() || areNoted()) {
+    Optional<ObjectNode> toRecord() {
+        if (text.isEmpty() || areRecorded()) {
             return Optional.empty();
         }
         ObjectNode patch = JSON.createObjectNode();

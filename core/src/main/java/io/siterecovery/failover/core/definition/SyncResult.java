@@ -114,16 +114,16 @@ public record SyncResult(
                     ("%s was changed at both sites. Annotate the version to discard with"
                                     + " %s=true. Differences: %s")
                             .formatted(id, ApiGroups.ADOPT, String.join(", ", differences));
-            case SyncProblem.UnsyncedEdit(var id, var way, var differences) ->
+            case SyncProblem.UnsyncedEdit(var id, var direction, var differences) ->
                     ("%s has an edit on %s that was never synced to %s, so it is not overwritten: %s. Make"
                                     + " the same edit on %s, or discard it by annotating the object on %s with %s=true")
                             .formatted(
                                     id,
-                                    way.to(),
-                                    way.from(),
+                                    direction.to(),
+                                    direction.from(),
                                     String.join(", ", differences),
-                                    way.from(),
-                                    way.to(),
+                                    direction.from(),
+                                    direction.to(),
                                     ApiGroups.ADOPT);
             case SyncProblem.HeldBack(var id, var direction, var obstacle) ->
                     "%s keeps its previous definition, because the edited one could not start on %s: %s. Undo the edit, or %s"
@@ -134,10 +134,10 @@ public record SyncResult(
                                     obstacle.cause() == Obstacle.Cause.CAPACITY
                                             ? LARGER_NODE
                                             : Obstacle.remedy(List.of(obstacle)));
-            case SyncProblem.InUse(var id, var way) ->
+            case SyncProblem.InUse(var id, var direction) ->
                     ("%s differs from the version on %s but is not overwritten, because other workloads on"
                                     + " %s use it. Update or delete it manually on %s")
-                            .formatted(id, way.from(), way.to(), way.to());
+                            .formatted(id, direction.from(), direction.to(), direction.to());
             case SyncProblem.Conflict(var id, var differences, _) ->
                     id
                             + " differs and is not managed by Site Recovery: "

@@ -57,7 +57,7 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
             case EQUAL -> new Step.Nothing();
             case ADAPTED -> adapted(comparison, bySite, lacksDisks);
             case DIFFERENT ->
-                    bySite.areNoted()
+                    bySite.areRecorded()
                             ? adapted(comparison, bySite, lacksDisks)
                             : comparison.resolve(
                                     () -> comparison.conflict(lacksDisks),
@@ -80,15 +80,15 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
         List<String> differences = comparison.differences();
         return lacksDisks
                 ? new Step.Report(new SyncProblem.ChangedBack(sync.id(), differences, true))
-                : bySite.toNote()
+                : bySite.toRecord()
                         .<Step>map(patch -> new Step.Update(patch, differences, false))
                         .orElseGet(comparison::adapted);
     }
 
     private Step write(Comparison comparison, ObjectNode wanted, JsonNode found, ObjectNode patch) {
         ReversedCopy reversed = new ReversedCopy(sync.source(), found);
-        reversed.note(patch.withObject("/metadata/annotations"));
-        reversed.notePins(patch);
+        reversed.annotate(patch.withObject("/metadata/annotations"));
+        reversed.recordPins(patch);
         DataVolumeTemplates.removeUnused(patch, found);
         ReplicaAffinity.keep(patch, wanted, found);
         if (START_FIELDS.stream().anyMatch(patch.at("/spec/template/spec")::has)

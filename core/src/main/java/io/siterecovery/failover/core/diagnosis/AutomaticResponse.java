@@ -62,7 +62,7 @@ public final class AutomaticResponse {
 
     public static Result evaluate(Observed observed) {
         if (observed.ownership().lock().isPresent()
-                || !(observed.ownership().owner() instanceof Owner.At(ClusterId holder))
+                || !(observed.ownership().owner() instanceof Owner.At(ClusterId activeSite))
                 || !is(observed.source(), SiteHealth.SITE_DOWN)
                 || !is(observed.target(), SiteHealth.HEALTHY)) {
             return new Result.Nothing();
@@ -74,8 +74,8 @@ public final class AutomaticResponse {
                     due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
         }
         boolean late = settledAt(lost.since(), observed.delay()).isBefore(observed.now());
-        if (!isVerified(observed, holder, observed.replication())
-                && !(late && anyIsVerified(observed, holder))) {
+        if (!isVerified(observed, activeSite, observed.replication())
+                && !(late && anyIsVerified(observed, activeSite))) {
             return new Result.Requeue(observed.now().plusSeconds(5));
         }
         return new Result.StartFailover(
@@ -93,20 +93,24 @@ public final class AutomaticResponse {
      * Whether at least one VM passes verification. Like a manual emergency failover, the Failover
      * does not recover the others.
      */
-    private static boolean anyIsVerified(Observed observed, ClusterId holder) {
+    private static boolean anyIsVerified(Observed observed, ClusterId activeSite) {
         return observed.replication().volumes().stream()
                 .map(GroupVolume::vm)
                 .distinct()
                 .anyMatch(
-                        vm -> isVerified(observed, holder, observed.replication().of(Set.of(vm))));
+                        vm ->
+                                isVerified(
+                                        observed,
+                                        activeSite,
+                                        observed.replication().of(Set.of(vm))));
     }
 
-    private static boolean isVerified(Observed observed, ClusterId holder, Replication disks) {
+    private static boolean isVerified(Observed observed, ClusterId activeSite, Replication disks) {
         Evidence evidence =
                 EmergencyProof.evaluate(
                         new Situation(
                                 disks,
-                                holder,
+                                activeSite,
                                 observed.other(),
                                 Optional.empty(),
                                 false,
@@ -116,8 +120,8 @@ public final class AutomaticResponse {
         return evidence.rule() == Rule.Q && evidence.holds();
     }
 
-    private static boolean is(Optional<Diagnosis> diagnosis, SiteHealth verdict) {
-        return diagnosis.filter(d -> d.health() == verdict).isPresent();
+    private static boolean is(Optional<Diagnosis> diagnosis, SiteHealth health) {
+        return diagnosis.filter(d -> d.health() == health).isPresent();
     }
 
     static String name(GroupId group, long epoch) {

@@ -94,10 +94,10 @@ public record Diagnosis(
                 DrbdVersions.warning(checks.modules().versions()).stream().toList(),
                 outage.isEmpty()
                         && apparent != SiteHealth.SITE_DOWN
-                        && hasJustGoneSilent(checks, now));
+                        && hasJustBecomeUnreachable(checks, now));
     }
 
-    private static boolean hasJustGoneSilent(HealthChecks checks, Instant now) {
+    private static boolean hasJustBecomeUnreachable(HealthChecks checks, Instant now) {
         Instant since = checks.api().since();
         return !checks.api().reachable()
                 && now.isBefore(since.plus(TO_NOTICE))
@@ -121,8 +121,8 @@ public record Diagnosis(
     private static Optional<Instant> reportedFrom(HealthChecks checks, boolean agentsReporting) {
         return Stream.of(
                         agentsReporting ? Optional.<Instant>empty() : checks.agents(),
-                        checks.links() instanceof Links.Unknown(var heard)
-                                ? heard
+                        checks.links() instanceof Links.Unknown(var reportedAt)
+                                ? reportedAt
                                 : Optional.<Instant>empty())
                 .flatMap(Optional::stream)
                 .filter(_ -> checks.api().reachable())

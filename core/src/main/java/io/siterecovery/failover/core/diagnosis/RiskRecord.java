@@ -60,7 +60,7 @@ public final class RiskRecord {
     }
 
     private static @Nullable List<RiskStatus> with(
-            @Nullable List<RiskStatus> past, RiskStatus present, int most) {
+            @Nullable List<RiskStatus> past, RiskStatus present, int max) {
         Instant now = present.at();
         if (past == null || past.isEmpty()) {
             return present.bytes() == 0 && present.unknown() == null ? null : List.of(present);
@@ -72,7 +72,7 @@ public final class RiskRecord {
         List<RiskStatus> next = new ArrayList<>(past);
         next.add(present);
         // The entry before the last day stays, because it has the value with which that day began.
-        while (next.size() > most || !next.get(1).at().isAfter(now.minus(KEPT))) {
+        while (next.size() > max || !next.get(1).at().isAfter(now.minus(KEPT))) {
             next.removeFirst();
         }
         return List.copyOf(next);

@@ -15,7 +15,7 @@ import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.StartObstacles;
 import io.siterecovery.failover.core.taint.NodeTaint;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.core.taint.TaintSafety;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,11 +39,11 @@ final class AfterTransfer {
      */
     private static final Duration STARTUP_TAINT = Duration.ofMinutes(2);
 
-    private final FailoverPlan plan;
+    private final AcceptedFailover accepted;
     private final Observation observed;
 
-    AfterTransfer(FailoverPlan plan, Observation observed) {
-        this.plan = plan;
+    AfterTransfer(AcceptedFailover accepted, Observation observed) {
+        this.accepted = accepted;
         this.observed = observed;
     }
 
@@ -55,62 +55,62 @@ final class AfterTransfer {
         if (observed.taints().isEmpty() || observed.isPast(s.deadline())) {
             return Decision.of(starting(Optional.of(s.work())));
         }
-        TaintRemovalPlan next = next(s.work());
+        TaintRemovalRecord next = next(s.work());
         return next.equals(s.work())
                 ? new Decision(s, removal(s.work()))
-                : Decision.of(new RemovingTaints(plan, next));
+                : Decision.of(new RemovingTaints(accepted, next));
     }
 
     RemovingTaints removing() {
-        return new RemovingTaints(plan, next(TaintRemovalPlan.until(windowEnd())));
+        return new RemovingTaints(accepted, next(TaintRemovalRecord.until(windowEnd())));
     }
 
-    StartingVms starting(Optional<TaintRemovalPlan> work) {
-        return new StartingVms(plan, work, startDeadline());
+    StartingVms starting(Optional<TaintRemovalRecord> work) {
+        return new StartingVms(accepted, work, startDeadline());
     }
 
     Instant startDeadline() {
-        return observed.now().plus(startTimeout(observed.target(), plan.limits()));
+        return observed.now().plus(startTimeout(observed.target(), accepted.limits()));
     }
 
-    static Duration startTimeout(Observation.Side target, Limits limits) {
+    static Duration startTimeout(Observation.Side target, FailoverTimeouts limits) {
         Duration usual = target.startTimeout(limits.start());
         return target.closedNodes().isEmpty() ? usual : usual.plus(STARTUP_TAINT);
     }
 
     /** The same plan with a new window, for an instance that has taken over. */
-    TaintRemovalPlan withNewWindow(TaintRemovalPlan work) {
-        return new TaintRemovalPlan(windowEnd(), work.removed(), work.despite(), work.waitsFor());
+    TaintRemovalRecord withNewWindow(TaintRemovalRecord work) {
+        return new TaintRemovalRecord(windowEnd(), work.removed(), work.despite(), work.waitsFor());
     }
 
     private Instant windowEnd() {
-        return observed.now().plus(plan.limits().taints());
+        return observed.now().plus(accepted.limits().taints());
     }
 
-    private TaintRemovalPlan next(TaintRemovalPlan work) {
+    private TaintRemovalRecord next(TaintRemovalRecord work) {
         return TaintSafety.next(
                 work,
                 observed.taints(),
                 observed.replication(),
-                plan.target(),
-                plan.group().namespace(),
-                plan.forced(),
+                accepted.target(),
+                accepted.group().namespace(),
+                accepted.forced(),
                 observed.now());
     }
 
-    private List<Effect> removal(TaintRemovalPlan work) {
+    private List<Effect> removal(TaintRemovalRecord work) {
         List<NodeTaint> ready =
                 TaintSafety.ready(
                                 observed.taints(),
                                 observed.replication(),
-                                plan.target(),
+                                accepted.target(),
                                 observed.now())
                         .stream()
                         .filter(work::covers)
                         .toList();
         return ready.isEmpty() || !TaintSafety.shouldCheck(observed.taints(), work, observed.now())
                 ? List.of()
-                : List.of(new RemoveTaints(plan.target(), ready, work));
+                : List.of(new RemoveTaints(accepted.target(), ready, work));
     }
 
     Decision start(StartingVms s) {
@@ -121,12 +121,13 @@ final class AfterTransfer {
                 && observed.target().vms().isEmpty()
                 && !unproven().isEmpty()) {
             return failed(
-                    new FailureCause.NoVmStarted(plan.target(), NotRecovered.describe(unproven())));
+                    new FailureCause.NoVmStarted(
+                            accepted.target(), NotRecovered.describe(unproven())));
         }
         if (observed.target().beginsNextBootStep(s.waiting())) {
             return Decision.of(
                     new StartingVms(
-                            plan,
+                            accepted,
                             s.work(),
                             Optional.of(observed.target().waiting()),
                             startDeadline()));
@@ -134,28 +135,29 @@ final class AfterTransfer {
         if (observed.isPast(s.deadline()) || observed.target().lost()) {
             return failed(
                     new FailureCause.TargetDidNotStart(
-                            plan.target(),
-                            observed.target().notUp(plan.group()),
+                            accepted.target(),
+                            observed.target().notUp(accepted.group()),
                             remainingTaints(s),
-                            obstacles(plan, observed)));
+                            obstacles(accepted, observed)));
         }
         List<Effect> effects = new ArrayList<>(PendingCommands.toStart(s, observed).effects());
         if (!observed.taints().isEmpty()) {
             if (s.work().isEmpty()) {
                 return Decision.of(removing());
             }
-            TaintRemovalPlan work = s.work().get();
+            TaintRemovalRecord work = s.work().get();
             if (!observed.isPast(work.until())) {
-                TaintRemovalPlan next = next(work);
+                TaintRemovalRecord next = next(work);
                 if (!next.equals(work)) {
                     return Decision.of(
-                            new StartingVms(plan, Optional.of(next), s.waiting(), s.deadline()));
+                            new StartingVms(
+                                    accepted, Optional.of(next), s.waiting(), s.deadline()));
                 }
                 effects.addAll(removal(work));
             }
         }
         if (!observed.desiredStateWritten() && !observed.target().allAre(Power.DOWN)) {
-            effects.add(new SetDesiredState(plan.target(), true));
+            effects.add(new SetDesiredState(accepted.target(), true));
         }
         return new Decision(s, effects);
     }
@@ -165,15 +167,15 @@ final class AfterTransfer {
      */
     private FailoverState completed() {
         List<ProofGap> mismatches =
-                plan.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
+                accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
         return mismatches.isEmpty()
-                ? new Completed(plan.withMoreNotRecovered(unproven()))
+                ? new Completed(accepted.withMoreNotRecovered(unproven()))
                 : new Failed(
-                        new FailureCause.OtherDisk(plan.target(), ProofGap.issues(mismatches)));
+                        new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
     }
 
     private List<NotRecovered> unproven() {
-        String why = VmMessages.notFenced(plan.target());
+        String why = VmMessages.notFenced(accepted.target());
         return observed.target().unverified().stream()
                 .map(vm -> new NotRecovered(vm, why))
                 .toList();
@@ -183,7 +185,7 @@ final class AfterTransfer {
      * The taints that may have blocked VMs. DRBD's agent restores a taint while its cause lasts.
      */
     private Optional<FailureCause.BlockingTaints> remainingTaints(StartingVms s) {
-        String waitsFor = s.work().map(TaintRemovalPlan::waitsFor).orElse("");
+        String waitsFor = s.work().map(TaintRemovalRecord::waitsFor).orElse("");
         return observed.taints().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -191,7 +193,7 @@ final class AfterTransfer {
     }
 
     /** Finds VMs that are scheduled where DRBD cannot open their disks, and closed nodes. */
-    static StartObstacles obstacles(FailoverPlan plan, Observation observed) {
+    static StartObstacles obstacles(AcceptedFailover accepted, Observation observed) {
         Map<String, Set<String>> misplaced = new LinkedHashMap<>();
         for (Observation.Vm vm : observed.target().vms()) {
             if (vm.power() == Power.BETWEEN) {
@@ -199,15 +201,15 @@ final class AfterTransfer {
                         vm.name(),
                         ClosedHosts.among(
                                 vm.remains().hosts(),
-                                plan.target(),
+                                accepted.target(),
                                 observed.replication().of(Set.of(vm.name())),
                                 observed.now()));
             }
         }
         misplaced.values().removeIf(Set::isEmpty);
         return new StartObstacles(
-                plan.target(),
-                plan.group().namespace(),
+                accepted.target(),
+                accepted.group().namespace(),
                 misplaced,
                 observed.target().closedNodes());
     }

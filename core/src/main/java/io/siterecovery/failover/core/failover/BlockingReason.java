@@ -56,8 +56,8 @@ public final class BlockingReason {
     private static Optional<String> wouldBeLeft(FailoverState atTheDeadline) {
         List<NotRecovered> left =
                 switch (atTheDeadline) {
-                    case Active active -> active.plan().notRecovered();
-                    case DryRunPassed passed -> passed.plan().notRecovered();
+                    case Active active -> active.accepted().notRecovered();
+                    case DryRunPassed passed -> passed.accepted().notRecovered();
                     default -> List.of();
                 };
         return left.isEmpty() ? Optional.empty() : Optional.of(NotRecovered.describe(left));
@@ -73,15 +73,15 @@ public final class BlockingReason {
                     namesOfVmsNot(Power.DOWN, observed.source())
                             + VmMessages.hint(
                                     PendingCommands.frozenSource(
-                                            s.plan(), StepScope.of(s, observed)));
+                                            s.accepted(), StepScope.of(s, observed)));
             case StartingVms s ->
                     namesOfVmsNot(Power.UP, observed.target())
                             + manualAction(PendingCommands.toStart(s, observed))
-                            + VmMessages.hint(AfterTransfer.obstacles(s.plan(), observed));
+                            + VmMessages.hint(AfterTransfer.obstacles(s.accepted(), observed));
             case RollingBack _ -> namesOfVmsNot(Power.UP, observed.source());
             case Proving s when s.held() -> "";
             case Proving s -> {
-                Proving late = new Proving(s.plan(), s.proofFrom(), Instant.MIN);
+                Proving late = new Proving(s.accepted(), s.proofFrom(), Instant.MIN);
                 yield late(s, FailoverPolicy.decide(late, observed, deployment).next());
             }
             case AwaitingOperator s -> besidesCommands(s, observed, deployment);
@@ -93,7 +93,7 @@ public final class BlockingReason {
     public static List<String> commands(Active state, Observation observed) {
         return switch (state) {
             case StoppingVms s ->
-                    PendingCommands.frozenSource(s.plan(), StepScope.of(s, observed))
+                    PendingCommands.frozenSource(s.accepted(), StepScope.of(s, observed))
                             .filter(SuspendedIo::emergency)
                             .flatMap(SuspendedIo::release)
                             .map(ManualAction::commands)
@@ -120,7 +120,7 @@ public final class BlockingReason {
                     : "node agents cannot run these commands: " + pending.get().whyManual();
         }
         AwaitingOperator late =
-                new AwaitingOperator(s.plan(), s.proofFrom(), s.commands(), Instant.MIN);
+                new AwaitingOperator(s.accepted(), s.proofFrom(), s.commands(), Instant.MIN);
         return FailoverPolicy.decide(late, observed, deployment).next()
                         instanceof RollingBack undone
                 ? "waiting: " + soFar(undone.why())
@@ -139,11 +139,11 @@ public final class BlockingReason {
         return switch (then) {
             case RollingBack undone -> "waiting: " + soFar(undone.why());
             case Failed failed -> "waiting: " + soFar(failed.why());
-            case Granting(var plan, _, _, _, _) when !plan.equals(now.plan()) ->
+            case Granting(var accepted, _, _, _, _) when !accepted.equals(now.accepted()) ->
                     "waiting: "
                             + NotRecovered.describe(
-                                    plan.notRecovered().stream()
-                                            .filter(l -> !now.plan().notRecovered().contains(l))
+                                    accepted.notRecovered().stream()
+                                            .filter(l -> !now.accepted().notRecovered().contains(l))
                                             .toList());
             default -> "";
         };

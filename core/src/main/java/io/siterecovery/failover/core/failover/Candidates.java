@@ -47,10 +47,10 @@ record Candidates(
                             : new FailoverCheck.NotYet(lost.get()));
         }
         PartialFailover parting = new PartialFailover(this::all, this::evaluate, target);
-        Result answer =
+        Result result =
                 request.allowsPartial() ? parting.each(moving, over) : whole(parting, moving, over);
         leftBefore.retainAll(members());
-        return leftBefore.isEmpty() ? answer : answer.and(unableToStart(leftBefore));
+        return leftBefore.isEmpty() ? result : result.and(unableToStart(leftBefore));
     }
 
     /** Fails over all VMs or none. If only some are ready, the refusal names the others. */

@@ -29,10 +29,10 @@ public record Decision(FailoverState next, List<Effect> effects) {
                     case AwaitingOperator _, Granting _ -> true;
                     // An emergency failover depends on which agents of the source are still
                     // reporting.
-                    case StoppingVms s -> s.plan().isEmergency();
-                    case RollingBack s -> s.plan().isEmergency();
+                    case StoppingVms s -> s.accepted().isEmergency();
+                    case RollingBack s -> s.accepted().isEmergency();
                     // A report of a lost quorum may count only after the next heartbeat.
-                    case StartingVms s -> s.plan().mayPromote();
+                    case StartingVms s -> s.accepted().mayPromote();
                     case Pending _, Closing _, RemovingTaints _, Finished _ -> false;
                 };
         return readsAgents

@@ -5,7 +5,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.taint.NodeTaint;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import java.util.List;
 
 /** An action outside this process. Effects are retried, so each must be idempotent. */
@@ -33,7 +33,7 @@ public sealed interface Effect {
      * Remove taints from nodes, after checking with the site's API server that only the groups
      * recorded in {@code stored} are affected.
      */
-    record RemoveTaints(ClusterId cluster, List<NodeTaint> taints, TaintRemovalPlan stored)
+    record RemoveTaints(ClusterId cluster, List<NodeTaint> taints, TaintRemovalRecord stored)
             implements Effect {}
 
     /** Have node agents run DRBD commands that the user has confirmed. */

@@ -33,8 +33,8 @@ final class EmergencyPreflight {
         String status =
                 source.map(Diagnosis::described)
                         .orElse("the status of " + from + " is not known yet");
-        SiteHealth verdict = source.map(Diagnosis::health).orElse(SiteHealth.UNKNOWN);
-        if (!situation.sourceReachable() && verdict == SiteHealth.API_ONLY_DOWN) {
+        SiteHealth health = source.map(Diagnosis::health).orElse(SiteHealth.UNKNOWN);
+        if (!situation.sourceReachable() && health == SiteHealth.API_ONLY_DOWN) {
             Cause alive = new EmergencyCause.ApiOnlyDown(group, from, status);
             boolean noticed =
                     source.filter(
@@ -45,7 +45,7 @@ final class EmergencyPreflight {
                             .isPresent();
             return noticed ? new FailoverCheck.Refused(alive) : new FailoverCheck.NotYet(alive);
         }
-        List<ProofGap> never = EmergencyProof.never(situation);
+        List<ProofGap> never = EmergencyProof.vetoes(situation);
         if (!never.isEmpty()) {
             return refused(
                     never,

@@ -59,7 +59,7 @@ import java.util.function.Supplier;
 public final class FailoverPolicy {
 
     public static Decision decide(Active state, Observation observed, String deployment) {
-        return new FailoverPolicy(state.plan(), StepScope.of(state, observed), deployment)
+        return new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment)
                 .decide(state);
     }
 
@@ -67,41 +67,41 @@ public final class FailoverPolicy {
     static Optional<PendingCommands> pending(
             AwaitingOperator state, Observation observed, String deployment) {
         VerificationSteps steps =
-                new FailoverPolicy(state.plan(), StepScope.of(state, observed), deployment)
+                new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment)
                         .verificationSteps;
         return observed.ownership().map(current -> steps.pending(state, current.ownership()));
     }
 
-    private final FailoverPlan plan;
+    private final AcceptedFailover accepted;
     private final Observation observed;
     private final String deployment;
     private final AfterTransfer afterTransfer;
     private final Rollback rollback;
     private final VerificationSteps verificationSteps;
 
-    private FailoverPolicy(FailoverPlan plan, Observation observed, String deployment) {
-        this.plan = plan;
+    private FailoverPolicy(AcceptedFailover accepted, Observation observed, String deployment) {
+        this.accepted = accepted;
         this.observed = observed;
         this.deployment = deployment;
-        this.afterTransfer = new AfterTransfer(plan, observed);
-        this.rollback = new Rollback(plan, observed, deployment, afterTransfer);
+        this.afterTransfer = new AfterTransfer(accepted, observed);
+        this.rollback = new Rollback(accepted, observed, deployment, afterTransfer);
         this.verificationSteps =
-                new VerificationSteps(plan, observed, deployment, rollback, afterTransfer);
+                new VerificationSteps(accepted, observed, deployment, rollback, afterTransfer);
     }
 
     private Decision decide(Active state) {
         if (observed.ownership().isEmpty()) {
-            return fail(new FailureCause.OwnershipDeleted(plan.group()));
+            return fail(new FailureCause.OwnershipDeleted(accepted.group()));
         }
         ObservedOwnership current = observed.ownership().get();
         Ownership ownership = current.ownership();
-        boolean lockedByUs = ownership.isLockedBy(plan.uid());
+        boolean lockedByUs = ownership.isLockedBy(accepted.uid());
         if (!lockedByUs && !mayTakeLock(state, ownership)) {
             return fail(lockLost(ownership));
         }
         if (observed.frozen().isPresent()) {
             return observed.isPast(state.deadline())
-                    ? fail(new ReadinessCause.Frozen(plan.group(), observed.frozen().get()))
+                    ? fail(new ReadinessCause.Frozen(accepted.group(), observed.frozen().get()))
                     : stay(state);
         }
         if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
@@ -114,14 +114,14 @@ public final class FailoverPolicy {
         }
         if (lockedByUs
                 && observed.hold() == Observation.Hold.PREEMPTED
-                && !ownership.owner().isAt(plan.target())) {
+                && !ownership.owner().isAt(accepted.target())) {
             // A rollback would keep the lock until the VMs run. LockRelease returns the group at
             // once.
-            return fail(new FailureCause.Preempted(plan.group()));
+            return fail(new FailureCause.Preempted(accepted.group()));
         }
         return switch (state) {
             case Proving s when verificationSteps.isGrantedEarly(ownership) ->
-                    moveTo(new Granting(plan, s.proofFrom(), Rule.P, s.deadline()));
+                    moveTo(new Granting(accepted, s.proofFrom(), Rule.P, s.deadline()));
             case Closing _ when !lockedByUs && observed.cancelled() ->
                     fail(new RequestCause.CancelledBeforeStart());
             case Closing s when !lockedByUs -> close(s, current);
@@ -129,10 +129,10 @@ public final class FailoverPolicy {
                     when observed.cancelled() ->
                     rollback.begin(new FailureCause.Cancelled());
             case Closing _, StoppingVms _, Proving _, AwaitingOperator _
-                    when plan.hasLost(observed.source()) ->
+                    when accepted.hasLost(observed.source()) ->
                     rollback.begin(
                             new FailureCause.SourceLost(
-                                    plan.group(), plan.source(), plan.target()));
+                                    accepted.group(), accepted.source(), accepted.target()));
             case Closing s -> awaitFence(s, ownership);
             case StoppingVms s -> awaitStop(s, ownership);
             case Proving s ->
@@ -171,7 +171,7 @@ public final class FailoverPolicy {
                 ends.entrySet().stream()
                         .anyMatch(end -> end.getValue() < stored.getOrDefault(end.getKey(), 0L));
         return recreated
-                ? moveTo(new Proving(plan, ends, observed.now().plus(plan.limits().data())))
+                ? moveTo(new Proving(accepted, ends, observed.now().plus(accepted.limits().data())))
                 : step.get();
     }
 
@@ -182,7 +182,7 @@ public final class FailoverPolicy {
     private boolean mayTakeLock(Active state, Ownership ownership) {
         return switch (state) {
             case Closing _ -> true;
-            case StartingVms _ -> plan.isRetry() && !ownership.hasRun(plan.uid());
+            case StartingVms _ -> accepted.isRetry() && !ownership.hasRun(accepted.uid());
             case StoppingVms _,
                     Proving _,
                     AwaitingOperator _,
@@ -199,19 +199,21 @@ public final class FailoverPolicy {
             return fail(new RequestCause.CancelledBeforeStart());
         }
         if (ownership.lock().isPresent()) {
-            return fail(Preflight.lockHeld(plan.group(), ownership));
+            return fail(Preflight.lockHeld(accepted.group(), ownership));
         }
-        if (!ownership.owner().isAt(plan.target())) {
+        if (!ownership.owner().isAt(accepted.target())) {
             return fail(activeSiteChanged(ownership));
         }
         if (observed.isPast(s.deadline())) {
-            return fail(new FailureCause.LockTimedOut(plan.group(), plan.limits().failover()));
+            return fail(
+                    new FailureCause.LockTimedOut(accepted.group(), accepted.limits().failover()));
         }
         return ownership.actsFor(observed.instanceId())
                 ? stay(
                         s,
                         new WriteOwnership(
-                                current, ownership.lockedBy(plan.lock(), plan.historyEntry())))
+                                current,
+                                ownership.lockedBy(accepted.lock(), accepted.historyEntry())))
                 : stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
 
@@ -223,50 +225,55 @@ public final class FailoverPolicy {
         if (!observed.isPast(state.deadline())) {
             return state;
         }
-        Instant data = Limits.earlier(observed.now().plus(plan.limits().data()), plan.deadline());
+        Instant data =
+                FailoverTimeouts.earlier(
+                        observed.now().plus(accepted.limits().data()), accepted.deadline());
         return switch (state) {
             case Closing _, StoppingVms _, AwaitingOperator _ -> state;
             case Proving s when s.held() || observed.isPast(data) -> s;
-            case Proving s -> new Proving(plan, s.proofFrom(), data);
+            case Proving s -> new Proving(accepted, s.proofFrom(), data);
             case Granting s when observed.isPast(data) -> s;
-            case Granting s -> new Granting(plan, s.proofFrom(), s.by(), s.overridden(), data);
+            case Granting s -> new Granting(accepted, s.proofFrom(), s.by(), s.overridden(), data);
             case RemovingTaints s ->
-                    new RemovingTaints(plan, afterTransfer.withNewWindow(s.work()));
+                    new RemovingTaints(accepted, afterTransfer.withNewWindow(s.work()));
             case StartingVms s ->
                     new StartingVms(
-                            plan,
+                            accepted,
                             s.work().map(afterTransfer::withNewWindow),
                             s.waiting(),
                             afterTransfer.startDeadline());
-            case RollingBack s -> new RollingBack(plan, s.why(), s.waiting(), rollback.deadline());
+            case RollingBack s ->
+                    new RollingBack(accepted, s.why(), s.waiting(), rollback.deadline());
         };
     }
 
     private Decision close(Closing s, ObservedOwnership current) {
         Ownership ownership = current.ownership();
         if (ownership.lock().isPresent()) {
-            return fail(Preflight.lockHeld(plan.group(), ownership));
+            return fail(Preflight.lockHeld(accepted.group(), ownership));
         }
-        if (ownership.hasRun(plan.uid())) {
-            return fail(new FailureCause.AlreadyRan(plan.group()));
+        if (ownership.hasRun(accepted.uid())) {
+            return fail(new FailureCause.AlreadyRan(accepted.group()));
         }
         if (!isAtSource(ownership)) {
             return fail(activeSiteChanged(ownership));
         }
         if (observed.isPast(s.deadline())) {
-            return fail(new FailureCause.LockTimedOut(plan.group(), plan.limits().failover()));
+            return fail(
+                    new FailureCause.LockTimedOut(accepted.group(), accepted.limits().failover()));
         }
         if (!ownership.actsFor(observed.instanceId())) {
             return stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
         }
         Ownership closed =
-                plan.isRecall()
-                        ? ownership.recall(plan.lock(), plan.historyEntry(), plan.recalled())
+                accepted.isRecall()
+                        ? ownership.recall(
+                                accepted.lock(), accepted.historyEntry(), accepted.recalled())
                         : ownership.close(
-                                plan.source(),
-                                plan.target(),
-                                plan.lock(),
-                                plan.historyEntry(),
+                                accepted.source(),
+                                accepted.target(),
+                                accepted.lock(),
+                                accepted.historyEntry(),
                                 observed.source().desired());
         return stay(s, new WriteOwnership(current, closed));
     }
@@ -277,78 +284,82 @@ public final class FailoverPolicy {
      */
     private boolean isAtSource(Ownership ownership) {
         return switch (ownership.owner()) {
-            case Owner.At(var at) -> at.equals(plan.isRecall() ? plan.target() : plan.source());
+            case Owner.At(var at) ->
+                    at.equals(accepted.isRecall() ? accepted.target() : accepted.source());
             case Owner.Moving(var from, _) ->
-                    plan.isEmergency() && !plan.isRecall() && from.equals(plan.source());
+                    accepted.isEmergency()
+                            && !accepted.isRecall()
+                            && from.equals(accepted.source());
             case Owner.Unclaimed _ -> false;
         };
     }
 
     private Decision awaitFence(Closing s, Ownership ownership) {
-        if (!(ownership.owner() instanceof Owner.Moving || plan.isRecall())) {
+        if (!(ownership.owner() instanceof Owner.Moving || accepted.isRecall())) {
             return fail(activeSiteChanged(ownership));
         }
         if (observed.isPast(s.deadline())) {
             return rollback.begin(
                     new FailureCause.SourceNotFenced(
-                            plan.group(), plan.source(), plan.limits().failover()));
+                            accepted.group(), accepted.source(), accepted.limits().failover()));
         }
-        if (plan.isEmergency() && !observed.source().reachable()) {
+        if (accepted.isEmergency() && !observed.source().reachable()) {
             // The control plane cannot fence or stop VMs at an unreachable site. DRBD or a user has
             // to confirm that they are not writing.
             return observed.topicEnds().isEmpty()
                     ? stay(s, new ReadTopicEnds())
                     : verificationSteps.begin(observed.topicEnds().get());
         }
-        if (!plan.isEmergency() && !observed.obstacles().isEmpty()) {
+        if (!accepted.isEmergency() && !observed.obstacles().isEmpty()) {
             // The target has changed since preflight, and this is the last moment at which the VMs
             // still run.
             return rollback.begin(
                     ReadinessCause.CannotStart.of(
-                            plan.group(), plan.target(), observed.obstacles()));
+                            accepted.group(), accepted.target(), observed.obstacles()));
         }
-        if (!observed.source().isFencedWith(ownership.fencingToken(deployment, plan.group()))) {
+        if (!observed.source().isFencedWith(ownership.fencingToken(deployment, accepted.group()))) {
             return stay(s);
         }
         return observed.fence() == Fence.UNTRIED
-                ? stay(s, new TryFence(plan.source()))
-                : moveTo(new StoppingVms(plan, stopDeadline(s.deadline())));
+                ? stay(s, new TryFence(accepted.source()))
+                : moveTo(new StoppingVms(accepted, stopDeadline(s.deadline())));
     }
 
     /** A partial failover stops waiting for VMs early enough to verify those that have stopped. */
     private Instant stopDeadline(Instant deadline) {
-        Instant early = deadline.minus(plan.limits().data());
-        return plan.allowsPartial() && observed.now().isBefore(early) ? early : deadline;
+        Instant early = deadline.minus(accepted.limits().data());
+        return accepted.allowsPartial() && observed.now().isBefore(early) ? early : deadline;
     }
 
     /** GroupPolicy stops the VMs, because this step is stored. */
     private Decision awaitStop(StoppingVms s, Ownership ownership) {
         boolean down =
                 observed.source().allStopped()
-                        || (plan.isEmergency() && !observed.source().reachable());
+                        || (accepted.isEmergency() && !observed.source().reachable());
         if (down && observed.topicEnds().isPresent()) {
             return verificationSteps.begin(observed.topicEnds().get());
         }
         if (observed.isPast(s.deadline()) && down) {
             return rollback.begin(
                     new FailureCause.DataNotVerified(
-                            plan.group(),
-                            plan.target(),
+                            accepted.group(),
+                            accepted.target(),
                             List.of(new ReplicaIssue.KafkaOffsetsUnavailable()),
                             List.of()));
         }
         if (observed.isPast(s.deadline())
-                && plan.allowsPartial()
+                && accepted.allowsPartial()
                 && observed.source().anyIs(Power.DOWN)) {
             return moveTo(
-                    new StoppingVms(plan.withMoreNotRecovered(notStopped()), plan.deadline()));
+                    new StoppingVms(
+                            accepted.withMoreNotRecovered(notStopped()), accepted.deadline()));
         }
         if (observed.isPast(s.deadline())) {
             return rollback.begin(
                     new FailureCause.SourceDidNotStop(
-                            plan.source(),
-                            observed.source().stillUp(plan.group()),
-                            PendingCommands.frozenSource(plan, observed)));
+                            accepted.source(),
+                            observed.source().stillUp(accepted.group()),
+                            PendingCommands.frozenSource(accepted, observed)));
         }
         List<Effect> effects = new ArrayList<>();
         if (observed.topicEnds().isEmpty()) {
@@ -359,10 +370,10 @@ public final class FailoverPolicy {
         // would not restore.
         boolean writesDesiredState =
                 !observed.desiredStateWritten()
-                        && !plan.isRecall()
+                        && !accepted.isRecall()
                         && !ownership.hasPendingState(DesiredPower.STOPPED);
         if (!down && writesDesiredState && !observed.source().allAre(Power.UP)) {
-            effects.add(new SetDesiredState(plan.source(), false));
+            effects.add(new SetDesiredState(accepted.source(), false));
         }
         return new Decision(s, effects);
     }
@@ -377,21 +388,22 @@ public final class FailoverPolicy {
                                         vm,
                                         VmMessages.didNotStop(
                                                 vm,
-                                                plan.group().namespace(),
-                                                plan.source(),
-                                                plan.target())))
+                                                accepted.group().namespace(),
+                                                accepted.source(),
+                                                accepted.target())))
                 .toList();
     }
 
     private Cause lockLost(Ownership ownership) {
         return ownership.lock().isEmpty()
-                ? new FailureCause.OwnershipDeleted(plan.group())
+                ? new FailureCause.OwnershipDeleted(accepted.group())
                 : new FailureCause.LockLost(
-                        plan.group(), ownership.owner(), ownership.lock().get().failover());
+                        accepted.group(), ownership.owner(), ownership.lock().get().failover());
     }
 
     private Cause activeSiteChanged(Ownership ownership) {
-        return new FailureCause.ActiveSiteChanged(plan.group(), plan.source(), ownership.owner());
+        return new FailureCause.ActiveSiteChanged(
+                accepted.group(), accepted.source(), ownership.owner());
     }
 
     private static Decision fail(Cause cause) {

@@ -62,8 +62,8 @@ public record FailoverRequest(
         return Boolean.TRUE.equals(spec.dryRun());
     }
 
-    public FailoverPlan.Kind kind() {
-        return FailoverPlan.Kind.of(this);
+    public AcceptedFailover.Kind kind() {
+        return AcceptedFailover.Kind.of(this);
     }
 
     /** The same request, cancelled. */

@@ -32,23 +32,26 @@ final class FailoverStart {
 
     /** The first state after preflight, unless DRBD's taints at the target prevent it. */
     static FailoverState begin(
-            Pending pending, FailoverRequest request, Observed observed, FailoverPlan plan) {
+            Pending pending,
+            FailoverRequest request,
+            Observed observed,
+            AcceptedFailover accepted) {
         if (!observed.taints().isEmpty()) {
             if (observed.taints().check().isEmpty()) {
                 return waitOrFail(
                         pending,
                         observed,
                         new ReadinessCause.TaintsNotChecked(
-                                plan.target(), observed.taints().described()));
+                                accepted.target(), observed.taints().described()));
             }
             AffectedGroups affected = observed.taints().check().get().affected();
             if (!affected.unlessForced(request.isForced()).isEmpty()) {
                 Cause unsafe =
                         new ReadinessCause.UnsafeTaints(
-                                plan.target(),
+                                accepted.target(),
                                 observed.taints().described(),
-                                affected.described(plan.group().namespace()),
-                                affected.listed(plan.group().namespace()),
+                                affected.described(accepted.group().namespace()),
+                                affected.listed(accepted.group().namespace()),
                                 affected.unlessForced(true).isEmpty());
                 boolean mayOpen =
                         observed.taints().causeGone()
@@ -58,44 +61,44 @@ final class FailoverStart {
             }
         }
         if (request.isDryRun()) {
-            return new DryRunPassed(plan, remarks(plan, observed));
+            return new DryRunPassed(accepted, remarks(accepted, observed));
         }
-        return plan.isRetry()
-                ? new StartingVms(plan, observed.now().plus(startTakes(plan, observed)))
-                : new Closing(plan, observed.now().plus(observed.limits().failover()));
+        return accepted.isRetry()
+                ? new StartingVms(accepted, observed.now().plus(startTakes(accepted, observed)))
+                : new Closing(accepted, observed.now().plus(observed.limits().failover()));
     }
 
-    private static Duration startTakes(FailoverPlan plan, Observed observed) {
+    private static Duration startTakes(AcceptedFailover accepted, Observed observed) {
         Duration usual = observed.limits().start();
         return observed.subject() instanceof Subject.Known(_, var group, _)
-                ? Optional.ofNullable(group.sides().get(plan.target()))
+                ? Optional.ofNullable(group.sides().get(accepted.target()))
                         .map(side -> AfterTransfer.startTimeout(side, observed.limits()))
                         .orElse(usual)
                 : usual;
     }
 
-    private static List<String> remarks(FailoverPlan plan, Observed observed) {
+    private static List<String> remarks(AcceptedFailover accepted, Observed observed) {
         List<String> remarks = new ArrayList<>();
-        if (!plan.notRecovered().isEmpty()) {
+        if (!accepted.notRecovered().isEmpty()) {
             remarks.add(
                     "these VMs cannot be recovered and would stay stopped at both sites: "
-                            + NotRecovered.describe(plan.notRecovered()));
+                            + NotRecovered.describe(accepted.notRecovered()));
         }
         if (!observed.taints().isEmpty()) {
-            remarks.add(dryRunTaints(plan, observed.taints()));
+            remarks.add(dryRunTaints(accepted, observed.taints()));
         }
-        if (!plan.isRetry() && observed.subject() instanceof Subject.Known(_, var group, _)) {
+        if (!accepted.isRetry() && observed.subject() instanceof Subject.Known(_, var group, _)) {
             remarks.addAll(group.remarks());
         }
         return remarks;
     }
 
-    private static String dryRunTaints(FailoverPlan plan, Taints taints) {
+    private static String dryRunTaints(AcceptedFailover accepted, Taints taints) {
         String overridden =
                 taints.check()
                         .map(Check::affected)
                         .filter(affected -> !affected.isEmpty())
-                        .map(affected -> affected.described(plan.group().namespace()))
+                        .map(affected -> affected.described(accepted.group().namespace()))
                         .map(", although other groups have running VMs there: "::concat)
                         .orElse("");
         return taints.described() + " would be removed" + overridden;
@@ -103,7 +106,7 @@ final class FailoverStart {
 
     /** Adds the nodes that the failover would skip to the result of a dry run. */
     static FailoverState withOverriddenNodes(FailoverState next, Candidates candidates) {
-        if (!(next instanceof DryRunPassed(var plan, var remarks))) {
+        if (!(next instanceof DryRunPassed(var accepted, var remarks))) {
             return next;
         }
         List<String> all = new ArrayList<>(remarks);
@@ -111,20 +114,20 @@ final class FailoverStart {
         if (!passedOver.isEmpty()) {
             all.add("these node problems would be overridden: " + String.join(", ", passedOver));
         }
-        return new DryRunPassed(plan, all);
+        return new DryRunPassed(accepted, all);
     }
 
-    static FailoverPlan plan(Candidates of) {
-        return plan(of.request(), of.observed(), of.group().group(), of.source(), of.target());
+    static AcceptedFailover accepted(Candidates of) {
+        return accepted(of.request(), of.observed(), of.group().group(), of.source(), of.target());
     }
 
-    static FailoverPlan plan(
+    static AcceptedFailover accepted(
             FailoverRequest request,
             Observed observed,
             GroupId group,
             ClusterId source,
             ClusterId target) {
-        return new FailoverPlan(
+        return new AcceptedFailover(
                 request.uid(),
                 request.name(),
                 request.origin(),

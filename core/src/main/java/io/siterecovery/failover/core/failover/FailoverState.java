@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.refusal.Cause;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,7 +51,7 @@ public sealed interface FailoverState {
     }
 
     sealed interface Active extends FailoverState {
-        FailoverPlan plan();
+        AcceptedFailover accepted();
 
         /** When this step times out. */
         Instant deadline();
@@ -98,13 +98,13 @@ public sealed interface FailoverState {
     }
 
     /** The source loses ownership and is fenced, so none of the group's VMs can start there. */
-    record Closing(FailoverPlan plan, Instant deadline) implements Active {}
+    record Closing(AcceptedFailover accepted, Instant deadline) implements Active {}
 
     /**
      * GroupPolicy stops the source's VMs once this state is stored. Meanwhile the end offsets of
      * the agents' topics are read.
      */
-    record StoppingVms(FailoverPlan plan, Instant deadline) implements Active {}
+    record StoppingVms(AcceptedFailover accepted, Instant deadline) implements Active {}
 
     /**
      * Verifying replication: nothing may be running at the source, and the target must have all
@@ -115,10 +115,11 @@ public sealed interface FailoverState {
      * @param held verification has passed, and the failover waits until {@code spec.hold} is
      *     cleared
      */
-    record Proving(FailoverPlan plan, Map<String, Long> proofFrom, boolean held, Instant deadline)
+    record Proving(
+            AcceptedFailover accepted, Map<String, Long> proofFrom, boolean held, Instant deadline)
             implements Active {
-        public Proving(FailoverPlan plan, Map<String, Long> proofFrom, Instant deadline) {
-            this(plan, proofFrom, false, deadline);
+        public Proving(AcceptedFailover accepted, Map<String, Long> proofFrom, Instant deadline) {
+            this(accepted, proofFrom, false, deadline);
         }
     }
 
@@ -129,7 +130,10 @@ public sealed interface FailoverState {
      * @param commands those that an administrator has to run; empty while node agents run them all
      */
     record AwaitingOperator(
-            FailoverPlan plan, Map<String, Long> proofFrom, List<String> commands, Instant deadline)
+            AcceptedFailover accepted,
+            Map<String, Long> proofFrom,
+            List<String> commands,
+            Instant deadline)
             implements Active {}
 
     /**
@@ -141,7 +145,7 @@ public sealed interface FailoverState {
      * @param overridden node problems that {@code force} skipped; also stored before the transfer
      */
     record Granting(
-            FailoverPlan plan,
+            AcceptedFailover accepted,
             Map<String, Long> proofFrom,
             Rule by,
             List<String> overridden,
@@ -152,8 +156,9 @@ public sealed interface FailoverState {
             overridden = List.copyOf(overridden);
         }
 
-        public Granting(FailoverPlan plan, Map<String, Long> proofFrom, Rule by, Instant deadline) {
-            this(plan, proofFrom, by, List.of(), deadline);
+        public Granting(
+                AcceptedFailover accepted, Map<String, Long> proofFrom, Rule by, Instant deadline) {
+            this(accepted, proofFrom, by, List.of(), deadline);
         }
 
         /** Records anything further that is accepted only on a user's confirmation. */
@@ -161,7 +166,7 @@ public sealed interface FailoverState {
             TreeSet<String> all = new TreeSet<>(overridden);
             all.addAll(evidence.overridden());
             Rule weakest = evidence.rule() == Rule.F ? Rule.F : by;
-            return new Granting(plan, proofFrom, weakest, List.copyOf(all), deadline);
+            return new Granting(accepted, proofFrom, weakest, List.copyOf(all), deadline);
         }
     }
 
@@ -170,7 +175,7 @@ public sealed interface FailoverState {
      *
      * @param work taints and affected groups that are on record, and the end of the window
      */
-    record RemovingTaints(FailoverPlan plan, TaintRemovalPlan work) implements Active {
+    record RemovingTaints(AcceptedFailover accepted, TaintRemovalRecord work) implements Active {
         @Override
         public Instant deadline() {
             return work.until();
@@ -183,17 +188,18 @@ public sealed interface FailoverState {
      *     VM has waited
      */
     record StartingVms(
-            FailoverPlan plan,
-            Optional<TaintRemovalPlan> work,
+            AcceptedFailover accepted,
+            Optional<TaintRemovalRecord> work,
             Optional<List<String>> waiting,
             Instant deadline)
             implements Active {
-        public StartingVms(FailoverPlan plan, Optional<TaintRemovalPlan> work, Instant deadline) {
-            this(plan, work, Optional.empty(), deadline);
+        public StartingVms(
+                AcceptedFailover accepted, Optional<TaintRemovalRecord> work, Instant deadline) {
+            this(accepted, work, Optional.empty(), deadline);
         }
 
-        public StartingVms(FailoverPlan plan, Instant deadline) {
-            this(plan, Optional.empty(), deadline);
+        public StartingVms(AcceptedFailover accepted, Instant deadline) {
+            this(accepted, Optional.empty(), deadline);
         }
     }
 
@@ -203,14 +209,17 @@ public sealed interface FailoverState {
      * @param waiting as in {@link StartingVms}
      */
     record RollingBack(
-            FailoverPlan plan, Refusal why, Optional<List<String>> waiting, Instant deadline)
+            AcceptedFailover accepted,
+            Refusal why,
+            Optional<List<String>> waiting,
+            Instant deadline)
             implements Active {
-        public RollingBack(FailoverPlan plan, Refusal why, Instant deadline) {
-            this(plan, why, Optional.empty(), deadline);
+        public RollingBack(AcceptedFailover accepted, Refusal why, Instant deadline) {
+            this(accepted, why, Optional.empty(), deadline);
         }
     }
 
-    record Completed(FailoverPlan plan) implements Finished {}
+    record Completed(AcceptedFailover accepted) implements Finished {}
 
     /**
      * A dry run passed. Nothing was changed.
@@ -218,7 +227,7 @@ public sealed interface FailoverState {
      * @param remarks messages about taints that would be removed, the groups this would affect, and
      *     the estimated duration
      */
-    record DryRunPassed(FailoverPlan plan, List<String> remarks) implements Finished {
+    record DryRunPassed(AcceptedFailover accepted, List<String> remarks) implements Finished {
         public DryRunPassed {
             remarks = List.copyOf(remarks);
         }

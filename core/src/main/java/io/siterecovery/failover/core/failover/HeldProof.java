@@ -18,7 +18,7 @@ import java.util.Optional;
  * while it is cut off and after a power cut. Silence therefore does not end the proof; only a sign
  * that something has run at the source does.
  */
-record HeldProof(FailoverPlan plan, Observation observed) {
+record HeldProof(AcceptedFailover accepted, Observation observed) {
 
     /** Whether a VM or a disk of the source has been in use since, or was never fenced. */
     boolean isRefuted() {
@@ -30,7 +30,7 @@ record HeldProof(FailoverPlan plan, Observation observed) {
                                         .anyMatch(vm -> vm.exists() && vm.token().isEmpty()));
         return ran
                 || observed.replication().reports().stream()
-                        .filter(report -> report.cluster().equals(plan.source()))
+                        .filter(report -> report.cluster().equals(accepted.source()))
                         .anyMatch(this::hasWritten);
     }
 
@@ -51,7 +51,7 @@ record HeldProof(FailoverPlan plan, Observation observed) {
     }
 
     private boolean hasDiskAtTarget(NodeReport of, String node) {
-        return observed.replication().reportsOf(of.state().resource(), plan.target()).stream()
+        return observed.replication().reportsOf(of.state().resource(), accepted.target()).stream()
                 .filter(report -> report.node().equals(node))
                 .anyMatch(
                         report ->
@@ -69,8 +69,8 @@ record HeldProof(FailoverPlan plan, Observation observed) {
                 EmergencyProof.evaluate(
                         new Situation(
                                 observed.replication(),
-                                plan.source(),
-                                plan.target(),
+                                accepted.source(),
+                                accepted.target(),
                                 Optional.of(from),
                                 false,
                                 Optional.empty(),

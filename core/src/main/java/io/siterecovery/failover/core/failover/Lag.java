@@ -11,7 +11,7 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -67,7 +67,8 @@ public record Lag(boolean behind, Duration lost) {
      * its confirmation describes the time when it was given. A queued one has to renew its
      * deadline.
      */
-    public boolean holds(Pending pending, FailoverRequest request, Limits limits, Instant now) {
+    public boolean holds(
+            Pending pending, FailoverRequest request, FailoverTimeouts limits, Instant now) {
         return behind
                 && !request.isCancelled()
                 && (pending.queued()
@@ -79,7 +80,7 @@ public record Lag(boolean behind, Duration lost) {
      * The extended deadline if it has passed, unless the step may no longer wait for late facts.
      */
     public Optional<Instant> missedDeadline(
-            FailoverState state, FailoverRequest request, Limits limits, Instant now) {
+            FailoverState state, FailoverRequest request, FailoverTimeouts limits, Instant now) {
         Optional<Instant> deadline =
                 switch (state) {
                     case Pending pending when !pending.queued() && mayWait(request, limits, now) ->
@@ -91,12 +92,12 @@ public record Lag(boolean behind, Duration lost) {
         return deadline.filter(at -> now.isAfter(at) && !request.isCancelled());
     }
 
-    private static boolean mayWait(FailoverRequest request, Limits limits, Instant now) {
+    private static boolean mayWait(FailoverRequest request, FailoverTimeouts limits, Instant now) {
         return !now.isAfter(request.requestedAt().plus(limits.failover()));
     }
 
     private static boolean mayWait(Active state, Instant now) {
-        return !now.isAfter(state.deadline().plus(maxExtension(state.plan())));
+        return !now.isAfter(state.deadline().plus(maxExtension(state.accepted())));
     }
 
     /** A queued request renews its own deadline. */
@@ -108,34 +109,36 @@ public record Lag(boolean behind, Duration lost) {
         if (lost.isZero()) {
             return state;
         }
-        Duration max = maxExtension(state.plan());
+        Duration max = maxExtension(state.accepted());
         Duration by = lost.compareTo(max) < 0 ? lost : max;
         Instant later = state.deadline().plus(by);
         return switch (state) {
-            case Closing(var plan, _) -> new Closing(plan, later);
-            case StoppingVms(var plan, _) -> new StoppingVms(plan, later);
+            case Closing(var accepted, _) -> new Closing(accepted, later);
+            case StoppingVms(var accepted, _) -> new StoppingVms(accepted, later);
             // A hold waits for a person, and ends at a fixed time.
             case Proving s when s.held() -> s;
-            case Proving(var plan, var from, var held, _) -> new Proving(plan, from, held, later);
-            case AwaitingOperator(var plan, var from, var commands, _) ->
-                    new AwaitingOperator(plan, from, commands, later);
-            case Granting(var plan, var from, var rule, var overridden, _) ->
-                    new Granting(plan, from, rule, overridden, later);
-            case RemovingTaints(var plan, var work) -> new RemovingTaints(plan, extend(work, by));
-            case StartingVms(var plan, var work, var waiting, _) ->
-                    new StartingVms(plan, work.map(w -> extend(w, by)), waiting, later);
-            case RollingBack(var plan, var why, var waiting, _) ->
-                    new RollingBack(plan, why, waiting, later);
+            case Proving(var accepted, var from, var held, _) ->
+                    new Proving(accepted, from, held, later);
+            case AwaitingOperator(var accepted, var from, var commands, _) ->
+                    new AwaitingOperator(accepted, from, commands, later);
+            case Granting(var accepted, var from, var rule, var overridden, _) ->
+                    new Granting(accepted, from, rule, overridden, later);
+            case RemovingTaints(var accepted, var work) ->
+                    new RemovingTaints(accepted, extend(work, by));
+            case StartingVms(var accepted, var work, var waiting, _) ->
+                    new StartingVms(accepted, work.map(w -> extend(w, by)), waiting, later);
+            case RollingBack(var accepted, var why, var waiting, _) ->
+                    new RollingBack(accepted, why, waiting, later);
         };
     }
 
-    private static TaintRemovalPlan extend(TaintRemovalPlan work, Duration by) {
-        return new TaintRemovalPlan(
+    private static TaintRemovalRecord extend(TaintRemovalRecord work, Duration by) {
+        return new TaintRemovalRecord(
                 work.until().plus(by), work.removed(), work.despite(), work.waitsFor());
     }
 
     /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
-    private static Duration maxExtension(FailoverPlan plan) {
-        return plan.isEmergency() ? plan.limits().operator() : plan.limits().failover();
+    private static Duration maxExtension(AcceptedFailover accepted) {
+        return accepted.isEmergency() ? accepted.limits().operator() : accepted.limits().failover();
     }
 }

@@ -22,18 +22,18 @@ public final class LockRelease {
      * <p>An unreachable site does not block the release: a desired state that could not be written
      * there stays pending in the GroupOwnership.
      *
-     * @param siteAnswers the active site, or the site that the group has left, is reachable
+     * @param siteReachable the active site, or the site that the group has left, is reachable
      */
     public static List<Effect> releaseLock(
             Ownership ownership,
             ObservedOwnership current,
             String uid,
-            boolean siteAnswers,
+            boolean siteReachable,
             boolean desiredStateShown) {
         if (!ownership.isLockedBy(uid)) {
             return List.of();
         }
-        if (!siteAnswers) {
+        if (!siteReachable) {
             return List.of(new WriteOwnership(current, ownership.release()));
         }
         WriteOwnership settled = new WriteOwnership(current, ownership.release().settled());

@@ -441,7 +441,7 @@ public record Observation(
     }
 
     /** The deadline for VMs that begin to start now. */
-    Instant stepEnds(Side side, Limits limits) {
+    Instant stepEnds(Side side, FailoverTimeouts limits) {
         return now.plus(side.startTimeout(limits.start()));
     }
 }

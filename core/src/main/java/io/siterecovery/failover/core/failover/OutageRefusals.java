@@ -27,22 +27,24 @@ public final class OutageRefusals {
                     Reason.REPLICATION_NOT_HEALTHY);
 
     /**
-     * @param judged the result of the preflight
+     * @param evaluated the result of the preflight
      */
     public static FailoverState explain(
             Pending pending,
-            FailoverState judged,
+            FailoverState evaluated,
             FailoverRequest request,
             Preflight.Observed observed,
             String deployment) {
         Optional<Outage> stale = Outage.ofAllSites(observed.clusters().values());
         boolean heldBack =
-                stale.isPresent() && !(judged instanceof Failed || judged instanceof Pending);
+                stale.isPresent() && !(evaluated instanceof Failed || evaluated instanceof Pending);
         if (heldBack && !pending.queued() && observed.now().isAfter(pending.deadline())) {
             return new Failed(stale.get().cause(deployment));
         }
         FailoverState next =
-                !heldBack ? judged : pending.queued() ? pending.queuedAt(observed.now()) : pending;
+                !heldBack
+                        ? evaluated
+                        : pending.queued() ? pending.queuedAt(observed.now()) : pending;
         return observed.clusters().values().stream()
                 .flatMap(Optional::stream)
                 .filter(Diagnosis::confirmed)

@@ -17,19 +17,19 @@ import java.util.Set;
  * The DRBD commands that a failover waits for, divided between node agents and administrators.
  *
  * <p>A failover requests only the forced promotion, and only if it {@linkplain
- * FailoverPlan#mayPromote may}. The other actions need no confirmation, and are requested for the
- * group by {@code DrbdRepairs}.
+ * AcceptedFailover#mayPromote may}. The other actions need no confirmation, and are requested for
+ * the group by {@code DrbdRepairs}.
  *
  * @param overdue the agents have timed out, so all commands are shown to administrators
  */
-record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue) {
+record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean overdue) {
 
     /** Time for a request, its result and one retry. */
     private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(30);
 
     static PendingCommands since(
-            Instant start, FailoverPlan plan, List<DrbdCommand> all, Instant now) {
-        return new PendingCommands(plan, all, start.plus(AGENT_TIMEOUT).isBefore(now));
+            Instant start, AcceptedFailover accepted, List<DrbdCommand> all, Instant now) {
+        return new PendingCommands(accepted, all, start.plus(AGENT_TIMEOUT).isBefore(now));
     }
 
     /**
@@ -37,8 +37,9 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
      * has been the active site all along.
      */
     static PendingCommands toStart(FailoverState.StartingVms step, Observation observed) {
-        FailoverPlan plan = step.plan();
-        boolean promotes = plan.isConfirmed() || (plan.wasHeld() && observed.source().lost());
+        AcceptedFailover accepted = step.accepted();
+        boolean promotes =
+                accepted.isConfirmed() || (accepted.wasHeld() && observed.source().lost());
         List<DrbdCommand> all =
                 observed.target().vms().stream()
                         .filter(_ -> promotes && observed.target().reachable())
@@ -46,22 +47,22 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
                         .flatMap(
                                 vm ->
                                         EmergencyProof.commandsAt(
-                                                plan.target(),
+                                                accepted.target(),
                                                 observed.replication().of(Set.of(vm.name())),
                                                 vm.remains().hosts(),
                                                 observed.now())
                                                 .stream())
                         .toList();
         Instant start =
-                step.deadline().minus(observed.target().startTimeout(plan.limits().start()));
-        return since(start, plan, all, observed.now());
+                step.deadline().minus(observed.target().startTimeout(accepted.limits().start()));
+        return since(start, accepted, all, observed.now());
     }
 
     /** Present if VMs cannot stop at the source because DRBD has suspended their I/O. */
-    static Optional<SuspendedIo> frozenSource(FailoverPlan plan, Observation observed) {
+    static Optional<SuspendedIo> frozenSource(AcceptedFailover accepted, Observation observed) {
         List<DrbdCommand> frozen =
                 new StuckReplicas(observed.replication(), observed.now())
-                        .frozenPrimaries(plan.source());
+                        .frozenPrimaries(accepted.source());
         if (frozen.isEmpty()) {
             return Optional.empty();
         }
@@ -69,8 +70,8 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
                 frozen.stream().filter(c -> !c.agentCanRun() || c.hasFailed()).toList();
         return Optional.of(
                 new SuspendedIo(
-                        plan.source(),
-                        plan.isEmergency(),
+                        accepted.source(),
+                        accepted.isEmergency(),
                         manual.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(DrbdCommands.manual(manual))));
@@ -110,7 +111,7 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
     }
 
     private boolean isConfirmed(DrbdCommand command) {
-        return plan.mayPromote() || !isPromotion(command);
+        return accepted.mayPromote() || !isPromotion(command);
     }
 
     static boolean isPromotion(DrbdCommand command) {

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
+import static io.siterecovery.failover.core.failover.FailoverStart.accepted;
 import static io.siterecovery.failover.core.failover.FailoverStart.begin;
-import static io.siterecovery.failover.core.failover.FailoverStart.plan;
 import static io.siterecovery.failover.core.failover.FailoverStart.withOverriddenNodes;
 
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
@@ -75,7 +75,7 @@ public final class Preflight {
      * @param queueReason why planned failovers are being queued; emergency failovers never are
      * @param withNotRecovered names a finished failover that still holds the group's lock and is
      *     about to release it
-     * @param lockGivesWay the Failover with the group's lock has a hold, so it ends as soon as an
+     * @param lockYields the Failover with the group's lock has a hold, so it ends as soon as an
      *     emergency failover is queued behind it
      */
     public record Observed(
@@ -85,10 +85,10 @@ public final class Preflight {
             Optional<ClusterId> target,
             Map<ClusterId, Optional<Diagnosis>> clusters,
             Taints taints,
-            Limits limits,
+            FailoverTimeouts limits,
             Optional<String> queueReason,
             Optional<String> lockReleasePending,
-            boolean lockGivesWay) {
+            boolean lockYields) {
 
         public Observed(
                 Instant now,
@@ -97,7 +97,7 @@ public final class Preflight {
                 Optional<ClusterId> target,
                 Map<ClusterId, Optional<Diagnosis>> clusters,
                 Taints taints,
-                Limits limits) {
+                FailoverTimeouts limits) {
             this(
                     now,
                     allClustersListed,
@@ -112,18 +112,18 @@ public final class Preflight {
         }
 
         /** The same, with the groups that removing the taints would affect. */
-        public Observed withTaintCheck(Optional<Check> answer) {
+        public Observed withTaintCheck(Optional<Check> result) {
             return new Observed(
                     now,
                     allClustersListed,
                     subject,
                     target,
                     clusters,
-                    taints.withCheck(answer),
+                    taints.withCheck(result),
                     limits,
                     queueReason,
                     lockReleasePending,
-                    lockGivesWay);
+                    lockYields);
         }
     }
 
@@ -170,7 +170,7 @@ public final class Preflight {
                         && ownership.owner() instanceof Owner.Moving(var from, var to)
                 ? Optional.of(
                         new Closing(
-                                plan(request, observed, group, from, to),
+                                accepted(request, observed, group, from, to),
                                 observed.now().plus(observed.limits().failover())))
                 : Optional.empty();
     }
@@ -204,7 +204,7 @@ public final class Preflight {
             return pending.queuedAt(observed.now());
         }
         if (held.isPresent()
-                && observed.lockGivesWay()
+                && observed.lockYields()
                 && request.isEmergency()
                 && !request.isReprotect()) {
             // Only an emergency failover that would be accepted may end the hold.
@@ -220,7 +220,7 @@ public final class Preflight {
         }
         if (request.isReprotect()) {
             return Reprotection.evaluate(
-                    pending, request, known, plan(request, observed, group, target, target));
+                    pending, request, known, accepted(request, observed, group, target, target));
         }
         return byOwner(pending, request, observed, target, known);
     }
@@ -272,7 +272,7 @@ public final class Preflight {
                                     pending,
                                     request,
                                     observed,
-                                    plan(candidates).withNotRecovered(left)),
+                                    accepted(candidates).withNotRecovered(left)),
                             candidates);
         };
     }

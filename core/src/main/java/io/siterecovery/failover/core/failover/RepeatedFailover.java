@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
+import static io.siterecovery.failover.core.failover.FailoverStart.accepted;
 import static io.siterecovery.failover.core.failover.FailoverStart.begin;
-import static io.siterecovery.failover.core.failover.FailoverStart.plan;
 import static io.siterecovery.failover.core.failover.Preflight.isLost;
 import static io.siterecovery.failover.core.failover.Preflight.isOver;
 import static io.siterecovery.failover.core.failover.Preflight.stay;
@@ -58,30 +58,30 @@ final class RepeatedFailover {
                         .filter(site -> !site.equals(target) && !behind.isEmpty())
                         .findFirst()
                         .map(from -> new Candidates(request, observed, known, from, target));
-        Optional<PartialFailover.Result> answer =
+        Optional<PartialFailover.Result> result =
                 followers.map(f -> recall(f, behind, isOver(pending, observed)));
-        if (answer.isPresent() && answer.get() instanceof PartialFailover.Ready(var left)) {
+        if (result.isPresent() && result.get() instanceof PartialFailover.Ready(var left)) {
             behind.removeAll(NotRecovered.names(left));
             return begin(
                     pending,
                     request,
                     observed,
-                    plan(followers.get())
+                    accepted(followers.get())
                             .withNotRecovered(left)
                             .withMoreNotRecovered(unfit)
                             .recalling(behind));
         }
         List<NotRecovered> out = new ArrayList<>(unfit);
-        if (answer.isPresent() && answer.get() instanceof PartialFailover.Blocked(var why)) {
+        if (result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)) {
             behind.forEach(vm -> out.add(new NotRecovered(vm, why.refusal().message())));
         }
         Side side = at.sides().get(target);
         if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
-            return answer.isPresent() && answer.get() instanceof PartialFailover.Blocked(var why)
+            return result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)
                     ? stay(pending, observed, why)
                     : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
         }
-        return begin(pending, request, observed, plan(here).withNotRecovered(out));
+        return begin(pending, request, observed, accepted(here).withNotRecovered(out));
     }
 
     private static PartialFailover.Result recall(Candidates from, Set<String> vms, boolean over) {

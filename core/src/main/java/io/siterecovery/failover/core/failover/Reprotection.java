@@ -10,7 +10,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.proof.Difference;
+import io.siterecovery.failover.core.proof.BlockDifference;
 import io.siterecovery.failover.core.proof.Divergence;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.DrbdCommands;
@@ -42,7 +42,7 @@ public final class Reprotection {
     private final ClusterId active;
     private final Instant now;
     private final SplitBrainRepair repair;
-    private final List<Difference> differences;
+    private final List<BlockDifference> differences;
 
     private Reprotection(
             FailoverRequest request, Subject.Known known, ClusterId active, Instant now) {
@@ -56,12 +56,15 @@ public final class Reprotection {
     }
 
     /**
-     * @param plan its source and target are both the active site
+     * @param accepted its source and target are both the active site
      */
     static FailoverState evaluate(
-            Pending pending, FailoverRequest request, Subject.Known known, FailoverPlan plan) {
-        return new Reprotection(request, known, plan.target(), plan.startedAt())
-                .evaluate(pending, plan);
+            Pending pending,
+            FailoverRequest request,
+            Subject.Known known,
+            AcceptedFailover accepted) {
+        return new Reprotection(request, known, accepted.target(), accepted.startedAt())
+                .evaluate(pending, accepted);
     }
 
     /** The actions to request while the Failover is Pending. */
@@ -84,11 +87,11 @@ public final class Reprotection {
     private List<DrbdCommand> approvedResyncs() {
         return differences.stream()
                 .filter(d -> request.discards().contains(d.id()))
-                .map(Difference::resync)
+                .map(BlockDifference::resync)
                 .toList();
     }
 
-    private FailoverState evaluate(Pending pending, FailoverPlan plan) {
+    private FailoverState evaluate(Pending pending, AcceptedFailover accepted) {
         boolean over = now.isAfter(pending.deadline());
         if (repair.maySoonBeDecided() && !over) {
             return pending;
@@ -99,12 +102,12 @@ public final class Reprotection {
             return new Failed(refusal.get());
         }
         if (request.isDryRun()) {
-            return new DryRunPassed(plan, List.of());
+            return new DryRunPassed(accepted, List.of());
         }
         List<ReplicaIssue> disconnected = disconnected();
         List<DrbdCommand> resyncs = approvedResyncs();
         if (disconnected.isEmpty() && resyncs.isEmpty()) {
-            return new Completed(plan);
+            return new Completed(accepted);
         }
         if (disconnected.isEmpty() && over) {
             return new Failed(
@@ -122,7 +125,7 @@ public final class Reprotection {
             return Optional.of(new ReprotectCause.NotActiveSite(group, active));
         }
         // A request for StandAlone replicas has not been shown the differences.
-        Stream<Difference> shown =
+        Stream<BlockDifference> shown =
                 repair.commands().isEmpty() && !hasBegun() ? differences.stream() : Stream.empty();
         List<ReprotectCause.DivergedReplica> unapproved =
                 Stream.concat(
@@ -150,7 +153,7 @@ public final class Reprotection {
                 at.replication().disksOf(loser.state().resource()), loser.node(), divergence.id());
     }
 
-    private ReprotectCause.DivergedReplica replica(Difference difference) {
+    private ReprotectCause.DivergedReplica replica(BlockDifference difference) {
         return new ReprotectCause.DivergedReplica(
                 at.replication().disksOf(difference.resource()),
                 difference.replica().name(),

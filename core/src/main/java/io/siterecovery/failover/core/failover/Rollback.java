@@ -16,17 +16,17 @@ import java.util.Optional;
 /** Rolls back a failover before the transfer: the source regains ownership and restarts its VMs. */
 final class Rollback {
 
-    private final FailoverPlan plan;
+    private final AcceptedFailover accepted;
     private final Observation observed;
     private final String deployment;
     private final AfterTransfer afterTransfer;
 
     Rollback(
-            FailoverPlan plan,
+            AcceptedFailover accepted,
             Observation observed,
             String deployment,
             AfterTransfer afterTransfer) {
-        this.plan = plan;
+        this.accepted = accepted;
         this.observed = observed;
         this.deployment = deployment;
         this.afterTransfer = afterTransfer;
@@ -37,11 +37,11 @@ final class Rollback {
      * they stay stopped at both sites instead.
      */
     Decision begin(Cause cause) {
-        if (plan.isRecall()) {
+        if (accepted.isRecall()) {
             return Decision.of(
-                    new Failed(new FailureCause.StillNotRecovered(cause, plan.recalled())));
+                    new Failed(new FailureCause.StillNotRecovered(cause, accepted.recalled())));
         }
-        return Decision.of(new RollingBack(plan, new Refusal(cause), deadline()));
+        return Decision.of(new RollingBack(accepted, new Refusal(cause), deadline()));
     }
 
     /**
@@ -49,9 +49,9 @@ final class Rollback {
      * one before VMs can run anywhere.
      */
     Instant deadline() {
-        Instant usual = observed.stepEnds(observed.source(), plan.limits());
-        return plan.isEmergency()
-                ? Limits.earlier(usual, observed.now().plus(plan.limits().data()))
+        Instant usual = observed.stepEnds(observed.source(), accepted.limits());
+        return accepted.isEmergency()
+                ? FailoverTimeouts.earlier(usual, observed.now().plus(accepted.limits().data()))
                 : usual;
     }
 
@@ -61,14 +61,15 @@ final class Rollback {
                 observed.isPast(s.deadline())
                         || observed.source().lost()
                         || observed.source()
-                                .waitsOnlyFor(observed.lostHosts(plan.source(), plan.target()));
-        if (holder.isAt(plan.target())) {
+                                .waitsOnlyFor(
+                                        observed.lostHosts(accepted.source(), accepted.target()));
+        if (holder.isAt(accepted.target())) {
             // Ownership was transferred before the rollback began, and that cannot be undone.
             return Decision.of(afterTransfer.starting(Optional.empty()));
         }
         if (holder instanceof Owner.Moving && observed.source().reachable()) {
             return Decision.of(
-                    s, new WriteOwnership(current, current.ownership().grant(plan.source())));
+                    s, new WriteOwnership(current, current.ownership().grant(accepted.source())));
         }
         if (holder instanceof Owner.Moving) {
             return over
@@ -76,9 +77,9 @@ final class Rollback {
                             new Failed(
                                     new FailureCause.NotRolledBack(
                                             s.why().cause(),
-                                            plan.group(),
-                                            plan.source(),
-                                            plan.target(),
+                                            accepted.group(),
+                                            accepted.source(),
+                                            accepted.target(),
                                             deployment)))
                     : Decision.of(s);
         }
@@ -90,25 +91,28 @@ final class Rollback {
             return observed.source().hasTokenBefore(current.ownership().epoch())
                             && !observed.isPast(s.deadline())
                     ? Decision.of(s)
-                    : rolledBack(s, Optional.of(observed.source().notUp(plan.group())));
+                    : rolledBack(s, Optional.of(observed.source().notUp(accepted.group())));
         }
         if (observed.source().beginsNextBootStep(s.waiting())) {
             return Decision.of(
                     new RollingBack(
-                            plan, s.why(), Optional.of(observed.source().waiting()), deadline()));
+                            accepted,
+                            s.why(),
+                            Optional.of(observed.source().waiting()),
+                            deadline()));
         }
         if (over) {
-            return rolledBack(s, Optional.of(observed.source().notUp(plan.group())));
+            return rolledBack(s, Optional.of(observed.source().notUp(accepted.group())));
         }
         return observed.desiredStateWritten()
                 ? Decision.of(s)
-                : Decision.of(s, new SetDesiredState(plan.source(), true));
+                : Decision.of(s, new SetDesiredState(accepted.source(), true));
     }
 
     private Decision rolledBack(RollingBack s, Optional<PendingVms> notRunning) {
         Cause cause =
                 new FailureCause.RolledBack(
-                        s.why().cause(), plan.group(), plan.source(), notRunning);
+                        s.why().cause(), accepted.group(), accepted.source(), notRunning);
         return Decision.of(new Failed(new Refusal(cause), true));
     }
 }

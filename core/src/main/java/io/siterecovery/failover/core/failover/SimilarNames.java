@@ -12,9 +12,9 @@ public final class SimilarNames {
 
     /** The closest names first, omitting those that differ in more than a few letters. */
     public static <T> List<T> to(String typed, Collection<T> all, Function<T, String> name) {
-        int most = Math.max(1, typed.length() / 3);
+        int max = Math.max(1, typed.length() / 3);
         return all.stream()
-                .filter(each -> distance(typed, name.apply(each)) <= most)
+                .filter(each -> distance(typed, name.apply(each)) <= max)
                 .sorted(
                         Comparator.comparingInt((T each) -> distance(typed, name.apply(each)))
                                 .thenComparing(name))

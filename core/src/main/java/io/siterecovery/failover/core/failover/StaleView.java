@@ -26,7 +26,7 @@ public final class StaleView {
         boolean lacksLock =
                 !(state instanceof Closing)
                         && ownership
-                                .filter(o -> o.ownership().isLockedBy(state.plan().uid()))
+                                .filter(o -> o.ownership().isLockedBy(state.accepted().uid()))
                                 .isEmpty();
         return lacksLock || timesOutFrozen;
     }

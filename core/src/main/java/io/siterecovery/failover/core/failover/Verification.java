@@ -28,7 +28,7 @@ import java.util.Set;
  *     automatically
  */
 record Verification(
-        FailoverPlan plan,
+        AcceptedFailover accepted,
         Observation observed,
         FencingToken token,
         Map<String, Long> from,
@@ -44,7 +44,7 @@ record Verification(
      */
     VerificationByVm each() {
         VerificationByVm results = new VerificationByVm();
-        if (!plan.allowsPartial()) {
+        if (!accepted.allowsPartial()) {
             results.count("", together());
             return results;
         }
@@ -75,25 +75,27 @@ record Verification(
      */
     private List<ProofGap> running(Observation observed) {
         if (!observed.source().reachable()) {
-            return !plan.needsSource()
+            return !accepted.needsSource()
                     ? List.of()
                     : List.of(
                             ProofGap.transientForGroup(
                                     new ReplicaIssue.AtSite(
-                                            plan.source(), SiteProblem.UNREACHABLE)));
+                                            accepted.source(), SiteProblem.UNREACHABLE)));
         }
         if (!observed.source().allStopped()) {
             return List.of(
                     ProofGap.transientForGroup(
                             new ReplicaIssue.VmsStillRunning(
-                                    plan.source(), observed.source().stillUp(plan.group()))));
+                                    accepted.source(),
+                                    observed.source().stillUp(accepted.group()))));
         }
         // A VM that was recreated or joined the group after Close has no fencing token yet.
         return observed.source().isFencedWith(token)
                 ? List.of()
                 : List.of(
                         ProofGap.transientForGroup(
-                                new ReplicaIssue.AtSite(plan.source(), SiteProblem.NOT_FENCED)));
+                                new ReplicaIssue.AtSite(
+                                        accepted.source(), SiteProblem.NOT_FENCED)));
     }
 
     /**
@@ -115,7 +117,7 @@ record Verification(
     private Evidence byRule(Observation observed) {
         List<ProofGap> gaps = new ArrayList<>(running(observed));
         gaps.addAll(MismatchedVolumes.of(observed.replication()));
-        if (plan.isEmergency()) {
+        if (accepted.isEmergency()) {
             Evidence evidence = EmergencyProof.evaluate(situation(observed));
             gaps.addAll(evidence.gaps());
             gaps.addAll(missingPvcs(observed));
@@ -138,15 +140,15 @@ record Verification(
         gaps.addAll(
                 PlannedProof.gaps(
                         observed.replication(),
-                        plan.source(),
-                        plan.target(),
+                        accepted.source(),
+                        accepted.target(),
                         from,
                         observed.inspection(),
                         observed.now()));
         Evidence repeated = new Evidence(Rule.P, gaps, List.of());
-        return repeated.holds() || !plan.wasHeld()
+        return repeated.holds() || !accepted.wasHeld()
                 ? repeated
-                : new HeldProof(plan, observed).evidence(from, waited).orElse(repeated);
+                : new HeldProof(accepted, observed).evidence(from, waited).orElse(repeated);
     }
 
     /**
@@ -160,7 +162,7 @@ record Verification(
                 .map(
                         pvc ->
                                 ProofGap.transientForGroup(
-                                        new ReplicaIssue.MissingPvc(plan.target(), pvc)))
+                                        new ReplicaIssue.MissingPvc(accepted.target(), pvc)))
                 .toList();
     }
 
@@ -171,7 +173,7 @@ record Verification(
     private List<DrbdCommand> commandsToStart(Observation observed, Evidence evidence) {
         Set<String> resting = observed.keptOff();
         boolean automatic =
-                new PendingCommands(plan, evidence.commands(), false).manual().isEmpty();
+                new PendingCommands(accepted, evidence.commands(), false).manual().isEmpty();
         return automatic || resting.isEmpty()
                 ? evidence.commands()
                 : EmergencyProof.evaluate(situation(observed.without(resting))).commands();
@@ -180,12 +182,12 @@ record Verification(
     private Situation situation(Observation observed) {
         return new Situation(
                 observed.replication(),
-                plan.source(),
-                plan.target(),
+                accepted.source(),
+                accepted.target(),
                 Optional.of(from),
                 observed.source().reachable(),
                 observed.inspection(),
-                plan.isConfirmed(),
+                accepted.isConfirmed(),
                 waited,
                 observed.now());
     }

@@ -34,19 +34,19 @@ final class VerificationSteps {
     /** VMs that stop just before the failover's deadline still leave time to inspect the source. */
     private static final Duration MIN_PROOF_TIME = Duration.ofSeconds(5);
 
-    private final FailoverPlan plan;
+    private final AcceptedFailover accepted;
     private final Observation observed;
     private final String deployment;
     private final Rollback rollback;
     private final AfterTransfer afterTransfer;
 
     VerificationSteps(
-            FailoverPlan plan,
+            AcceptedFailover accepted,
             Observation observed,
             String deployment,
             Rollback rollback,
             AfterTransfer afterTransfer) {
-        this.plan = plan;
+        this.accepted = accepted;
         this.observed = observed;
         this.deployment = deployment;
         this.rollback = rollback;
@@ -57,21 +57,22 @@ final class VerificationSteps {
      * @param proofFrom ends of the agents' topics after Close; only later reports count
      */
     Decision begin(Map<String, Long> proofFrom) {
-        Instant deadline = observed.now().plus(plan.limits().data());
+        Instant deadline = observed.now().plus(accepted.limits().data());
         Instant soonest = observed.now().plus(MIN_PROOF_TIME);
-        Instant latest = plan.deadline().isAfter(soonest) ? plan.deadline() : soonest;
-        return Decision.of(new Proving(plan, proofFrom, Limits.earlier(deadline, latest)));
+        Instant latest = accepted.deadline().isAfter(soonest) ? accepted.deadline() : soonest;
+        return Decision.of(
+                new Proving(accepted, proofFrom, FailoverTimeouts.earlier(deadline, latest)));
     }
 
     Decision verify(Proving s, Ownership ownership) {
-        if (plan.wasHeld() && new HeldProof(plan, observed).isRefuted()) {
+        if (accepted.wasHeld() && new HeldProof(accepted, observed).isRefuted()) {
             return Decision.of(
                     new Proving(
-                            plan.held(false),
+                            accepted.held(false),
                             s.proofFrom(),
-                            observed.now().plus(plan.limits().data())));
+                            observed.now().plus(accepted.limits().data())));
         }
-        if (plan.wasHeld()
+        if (accepted.wasHeld()
                 && observed.hold() != Observation.Hold.NONE
                 && isStillVerified(s, ownership)) {
             return hold(s);
@@ -102,15 +103,15 @@ final class VerificationSteps {
 
     /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
     private Duration operatorTimeout() {
-        Limits limits = plan.limits();
-        return plan.isEmergency() || limits.operator().compareTo(limits.failover()) < 0
+        FailoverTimeouts limits = accepted.limits();
+        return accepted.isEmergency() || limits.operator().compareTo(limits.failover()) < 0
                 ? limits.operator()
                 : limits.failover();
     }
 
     private PendingCommands pending(VerificationByVm results, Instant deadline) {
         return PendingCommands.since(
-                deadline.minus(operatorTimeout()), plan, results.commands(), observed.now());
+                deadline.minus(operatorTimeout()), accepted, results.commands(), observed.now());
     }
 
     /** The commands that this step waits for now. */
@@ -121,9 +122,9 @@ final class VerificationSteps {
     private AwaitingOperator awaitingOperator(
             VerificationByVm results, Map<String, Long> from, Instant deadline) {
         return new AwaitingOperator(
-                plan.allowsPartial()
-                        ? plan.withMoreNotRecovered(results.lacking(plan.target()))
-                        : plan,
+                accepted.allowsPartial()
+                        ? accepted.withMoreNotRecovered(results.lacking(accepted.target()))
+                        : accepted,
                 from,
                 pending(results, deadline).printed(),
                 deadline);
@@ -138,15 +139,16 @@ final class VerificationSteps {
         return results.anyVerified() && observed.hold() == Observation.Hold.NONE
                 ? Decision.of(
                         new Granting(
-                                plan.withMoreNotRecovered(results.unverified(plan.target())),
+                                accepted.withMoreNotRecovered(
+                                        results.unverified(accepted.target())),
                                 from,
                                 results.rule(),
                                 results.overridden(),
-                                observed.now().plus(plan.limits().data())))
+                                observed.now().plus(accepted.limits().data())))
                 : rollback.begin(
                         new FailureCause.DataNotVerified(
-                                plan.group(),
-                                plan.target(),
+                                accepted.group(),
+                                accepted.target(),
                                 ProofGap.issues(evidence.gaps()),
                                 DrbdCommands.texts(evidence.commands())));
     }
@@ -155,7 +157,7 @@ final class VerificationSteps {
         return observed.hold() == Observation.Hold.NONE
                 ? Decision.of(
                         new Granting(
-                                plan,
+                                accepted,
                                 s.proofFrom(),
                                 evidence.rule(),
                                 evidence.overridden(),
@@ -175,45 +177,45 @@ final class VerificationSteps {
      * lets the proof outlast the source.
      */
     private Decision hold(Proving s) {
-        Instant expiry = plan.startedAt().plus(plan.limits().operator());
-        if (observed.isPast(expiry) && (observed.source().reachable() || !plan.wasHeld())) {
-            return rollback.begin(new FailureCause.HoldExpired(plan.limits().operator()));
+        Instant expiry = accepted.startedAt().plus(accepted.limits().operator());
+        if (observed.isPast(expiry) && (observed.source().reachable() || !accepted.wasHeld())) {
+            return rollback.begin(new FailureCause.HoldExpired(accepted.limits().operator()));
         }
-        if (plan.needsSource()
+        if (accepted.needsSource()
                 && observed.fence() == Fence.UNTRIED
                 && !observed.isPast(s.deadline())) {
-            return Decision.of(s, new TryFence(plan.source()));
+            return Decision.of(s, new TryFence(accepted.source()));
         }
         boolean outlasts =
-                plan.wasHeld()
-                        || (!plan.isEmergency()
+                accepted.wasHeld()
+                        || (!accepted.isEmergency()
                                 && observed.fence() == Fence.HOLDS
-                                && !new HeldProof(plan, observed).isRefuted());
-        return Decision.of(new Proving(plan.held(outlasts), s.proofFrom(), true, expiry));
+                                && !new HeldProof(accepted, observed).isRefuted());
+        return Decision.of(new Proving(accepted.held(outlasts), s.proofFrom(), true, expiry));
     }
 
     /** A held failover that loses its proof has the usual time to regain it. */
     private Decision keepHeld(Proving s, Evidence evidence) {
-        Instant deadline = observed.now().plus(plan.limits().data());
+        Instant deadline = observed.now().plus(accepted.limits().data());
         return evidence.holds()
                 ? verified(s, evidence, deadline)
-                : Decision.of(new Proving(plan, s.proofFrom(), deadline));
+                : Decision.of(new Proving(accepted, s.proofFrom(), deadline));
     }
 
     /** A failover that can do without the source does not inspect an unreachable one. */
     private Decision inspectSource(Active s) {
         boolean known = observed.inspection().map(i -> i.leftovers().isEmpty()).orElse(false);
-        return known || (!plan.needsSource() && !observed.source().reachable())
+        return known || (!accepted.needsSource() && !observed.source().reachable())
                 ? Decision.of(s)
-                : Decision.of(s, new InspectSource(plan.source()));
+                : Decision.of(s, new InspectSource(accepted.source()));
     }
 
     Decision awaitOperator(AwaitingOperator s, Ownership ownership) {
         Verification proofs = proofs(s.proofFrom(), ownership, true);
         Evidence evidence = proofs.together();
         if (evidence.holds()) {
-            Instant deadline = observed.now().plus(plan.limits().data());
-            Proving again = new Proving(plan, s.proofFrom(), deadline);
+            Instant deadline = observed.now().plus(accepted.limits().data());
+            Proving again = new Proving(accepted, s.proofFrom(), deadline);
             return observed.hold() == Observation.Hold.NONE
                     ? verified(again, evidence, deadline)
                     : Decision.of(again);
@@ -234,10 +236,10 @@ final class VerificationSteps {
         // act, a permanent gap must not wait for the operator timeout.
         boolean stranded = s.commands().isEmpty() && pending.overdue() && !results.anyTransient();
         if (results.commands().isEmpty()
-                ? results.anyVerified() || !plan.isEmergency() || stranded
+                ? results.anyVerified() || !accepted.isEmergency() || stranded
                 : !same && results.anyTransient()) {
-            Instant deadline = observed.now().plus(plan.limits().data());
-            return Decision.of(new Proving(plan, s.proofFrom(), deadline));
+            Instant deadline = observed.now().plus(accepted.limits().data());
+            return Decision.of(new Proving(accepted, s.proofFrom(), deadline));
         }
         if (!results.commands().isEmpty() && !same) {
             return Decision.of(awaitingOperator(results, s.proofFrom(), s.deadline()));
@@ -257,17 +259,18 @@ final class VerificationSteps {
         if (observed.cancelled()) {
             return rollback.begin(new FailureCause.Cancelled());
         }
-        if (plan.hasLost(observed.source())) {
+        if (accepted.hasLost(observed.source())) {
             return rollback.begin(
-                    new FailureCause.SourceLost(plan.group(), plan.source(), plan.target()));
+                    new FailureCause.SourceLost(
+                            accepted.group(), accepted.source(), accepted.target()));
         }
         // Verify again: an instance that was interrupted may have stored this state long ago.
         // What was overridden after a wait is not waited for a second time.
         Verification proofs = proofs(s.proofFrom(), current.ownership(), !s.overridden().isEmpty());
         Evidence evidence = proofs.together();
-        if (plan.wasHeld() && !evidence.commands().isEmpty()) {
+        if (accepted.wasHeld() && !evidence.commands().isEmpty()) {
             // The source was lost a moment ago, and took the target's quorum with it.
-            return Decision.of(new Proving(plan, s.proofFrom(), s.deadline()));
+            return Decision.of(new Proving(accepted, s.proofFrom(), s.deadline()));
         }
         if (!evidence.holds()) {
             return observed.isPast(s.deadline())
@@ -289,28 +292,28 @@ final class VerificationSteps {
      */
     boolean isGrantedEarly(Ownership ownership) {
         boolean plain =
-                !plan.allowsPartial()
-                        && !plan.isRetry()
-                        && !plan.forced()
-                        && plan.notRecovered().isEmpty();
+                !accepted.allowsPartial()
+                        && !accepted.isRetry()
+                        && !accepted.forced()
+                        && accepted.notRecovered().isEmpty();
         return plain && isGranted(ownership);
     }
 
     private Ownership granted(Ownership closed) {
-        return plan.isRecall()
+        return accepted.isRecall()
                 ? closed.recalled(recoveredVms())
-                : closed.grant(plan.target(), NotRecovered.names(plan.notRecovered()));
+                : closed.grant(accepted.target(), NotRecovered.names(accepted.notRecovered()));
     }
 
     private boolean isGranted(Ownership ownership) {
-        return ownership.owner().isAt(plan.target())
+        return ownership.owner().isAt(accepted.target())
                 && recoveredVms().stream().noneMatch(ownership.notRecovered()::contains);
     }
 
     /** The VMs from {@code recalled} that are recovered this time. */
     private Set<String> recoveredVms() {
-        Set<String> followers = new HashSet<>(plan.recalled());
-        followers.removeAll(NotRecovered.names(plan.notRecovered()));
+        Set<String> followers = new HashSet<>(accepted.recalled());
+        followers.removeAll(NotRecovered.names(accepted.notRecovered()));
         return followers;
     }
 
@@ -319,7 +322,7 @@ final class VerificationSteps {
      *     automatically
      */
     private Verification proofs(Map<String, Long> from, Ownership ownership, boolean waited) {
-        FencingToken claim = ownership.fencingToken(deployment, plan.group());
-        return new Verification(plan, observed, claim, from, waited);
+        FencingToken claim = ownership.fencingToken(deployment, accepted.group());
+        return new Verification(accepted, observed, claim, from, waited);
     }
 }

@@ -50,11 +50,13 @@ public final class VmProgress {
         if (goal.isEmpty()) {
             return List.of();
         }
-        Instant ordered = goal.equals(old) ? since : observed.now();
-        double seconds = Duration.between(ordered, observed.now()).toMillis() / 1000.0;
+        Instant requestedAt = goal.equals(old) ? since : observed.now();
+        double seconds = Duration.between(requestedAt, observed.now()).toMillis() / 1000.0;
         Observation scope = StepScope.of(next instanceof Active active ? active : was, observed);
         Side side =
-                goal.get().cluster().equals(was.plan().target()) ? scope.target() : scope.source();
+                goal.get().cluster().equals(was.accepted().target())
+                        ? scope.target()
+                        : scope.source();
         List<NotRecovered> left = next instanceof RollingBack ? List.of() : leftBehind(was, next);
         Indexed<MemberProgress> stored =
                 Indexed.by(MemberProgress::name, before == null ? List.of() : before);
@@ -68,21 +70,21 @@ public final class VmProgress {
                                                         goal.get(),
                                                         seconds,
                                                         stored.with(vm.name()))),
-                        left.stream().map(l -> leftBehind(l, was.plan().target())))
+                        left.stream().map(l -> leftBehind(l, was.accepted().target())))
                 .toList();
     }
 
     private static List<NotRecovered> leftBehind(Active was, FailoverState next) {
         return switch (next) {
-            case Active active -> active.plan().notRecovered();
-            case Completed(var plan) -> plan.notRecovered();
-            case Pending _, DryRunPassed _, Failed _ -> was.plan().notRecovered();
+            case Active active -> active.accepted().notRecovered();
+            case Completed(var accepted) -> accepted.notRecovered();
+            case Pending _, DryRunPassed _, Failed _ -> was.accepted().notRecovered();
         };
     }
 
     /** The VMs that the plan does not recover. */
-    public static List<MemberProgress> leftBehind(FailoverPlan plan) {
-        return plan.notRecovered().stream().map(l -> leftBehind(l, plan.target())).toList();
+    public static List<MemberProgress> leftBehind(AcceptedFailover accepted) {
+        return accepted.notRecovered().stream().map(l -> leftBehind(l, accepted.target())).toList();
     }
 
     private static MemberProgress leftBehind(NotRecovered left, ClusterId target) {
@@ -136,14 +138,14 @@ public final class VmProgress {
 
     private static Optional<Goal> goal(FailoverState state) {
         return switch (state) {
-            case StoppingVms s -> Optional.of(new Goal(s.plan().source(), Power.DOWN));
-            case Proving s -> Optional.of(new Goal(s.plan().source(), Power.DOWN));
-            case AwaitingOperator s -> Optional.of(new Goal(s.plan().source(), Power.DOWN));
-            case Granting s -> Optional.of(new Goal(s.plan().source(), Power.DOWN));
-            case RemovingTaints s -> Optional.of(new Goal(s.plan().target(), Power.UP));
-            case StartingVms s -> Optional.of(new Goal(s.plan().target(), Power.UP));
-            case Completed s -> Optional.of(new Goal(s.plan().target(), Power.UP));
-            case RollingBack s -> Optional.of(new Goal(s.plan().source(), Power.UP));
+            case StoppingVms s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+            case Proving s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+            case AwaitingOperator s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+            case Granting s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+            case RemovingTaints s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
+            case StartingVms s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
+            case Completed s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
+            case RollingBack s -> Optional.of(new Goal(s.accepted().source(), Power.UP));
             case Pending _, Closing _, DryRunPassed _, Failed _ -> Optional.empty();
         };
     }

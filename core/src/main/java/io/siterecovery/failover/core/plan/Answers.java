@@ -36,25 +36,25 @@ public final class Answers {
     }
 
     /** The status of a decision whose run does not exist, has not started, or has ended. */
-    public static RecoveryDecisionStatus withoutOpenRun(Answer answer, Optional<Run> run) {
-        return run.filter(ended -> isRecorded(answer, ended.decisions())).isPresent()
+    public static RecoveryDecisionStatus withoutOpenRun(Answer decision, Optional<Run> run) {
+        return run.filter(ended -> isRecorded(decision, ended.decisions())).isPresent()
                 ? ACCEPTED
                 : ignored(
                         "spec.run: no RecoveryRun %s is waiting. To list the runs, run: kubectl get recoveryruns"
-                                .formatted(answer.spec().run()));
+                                .formatted(decision.spec().run()));
     }
 
-    RecoveryDecisionStatus apply(Answer answer) {
-        if (isRecorded(answer, draft.decisions)) {
+    RecoveryDecisionStatus apply(Answer decision) {
+        if (isRecorded(decision, draft.decisions)) {
             return ACCEPTED;
         }
-        Optional<String> objection = objection(answer);
+        Optional<String> objection = objection(decision);
         if (objection.isPresent()) {
             return ignored(objection.get());
         }
-        RecoveryDecisionSpec spec = answer.spec();
+        RecoveryDecisionSpec spec = decision.spec();
         Step step = draft.step(spec.step());
-        String by = answer.user().orElse("an unknown user");
+        String by = decision.user().orElse("an unknown user");
         switch (spec.action()) {
             case APPROVE -> draft.finish(step, StepState.SUCCEEDED, "approved by " + by);
             case REJECT -> actions.giveUp(step, StepState.FAILED, "rejected by " + by);
@@ -78,12 +78,12 @@ public final class Answers {
         }
         draft.decisions.add(
                 RecoveryRunStatusDecisionBuilder.builder()
-                        .name(answer.name())
-                        .uid(answer.uid())
+                        .name(decision.name())
+                        .uid(decision.uid())
                         .step(spec.step())
                         .attempt(spec.attempt())
                         .action(spec.action())
-                        .user(answer.user().orElse(null))
+                        .user(decision.user().orElse(null))
                         .reason(spec.reason())
                         .at(draft.now)
                         .build());
@@ -122,8 +122,8 @@ public final class Answers {
         return draft.status();
     }
 
-    private Optional<String> objection(Answer answer) {
-        RecoveryDecisionSpec spec = answer.spec();
+    private Optional<String> objection(Answer decision) {
+        RecoveryDecisionSpec spec = decision.spec();
         if (!spec.runUid().equals(draft.run.meta().uid())) {
             return Optional.of(
                     "spec.runUid: RecoveryRun %s has the UID %s. Create a decision with that UID"
@@ -149,24 +149,24 @@ public final class Answers {
                     "the run has reached its limit of %d decisions. Cancel it, and create a new run"
                             .formatted(RecoveryRunStatus.MAX_DECISIONS));
         }
-        return actions.approvers(step).flatMap(users -> objectionToUser(answer, step, users));
+        return actions.approvers(step).flatMap(users -> objectionToUser(decision, step, users));
     }
 
-    private Optional<String> objectionToUser(Answer answer, Step step, List<String> users) {
-        return switch (answer.spec().action()) {
+    private Optional<String> objectionToUser(Answer decision, Step step, List<String> users) {
+        return switch (decision.spec().action()) {
             case APPROVE, REJECT ->
-                    answer.user().isEmpty()
+                    decision.user().isEmpty()
                             ? Optional.of(
                                     "the API server has not verified who decided. Create a decision with your user name in the annotation "
                                             + ApiGroups.ORDERED_BY)
-                            : answer.user()
+                            : decision.user()
                                     .filter(user -> !users.contains(user))
                                     .map(
                                             user ->
                                                     "%s may not answer this approval. It is waiting for %s"
                                                             .formatted(user, approvers(step)));
             case SKIP ->
-                    Objects.requireNonNullElse(answer.spec().reason(), "").isBlank()
+                    Objects.requireNonNullElse(decision.spec().reason(), "").isBlank()
                             ? Optional.of(
                                     "skipping an approval requires a reason. Decide again, and give one")
                             : Optional.empty();
@@ -203,8 +203,8 @@ public final class Answers {
                 .orElse("an approval that nobody can give, because of notRequester");
     }
 
-    private static boolean isRecorded(Answer answer, List<Decision> decisions) {
-        return decisions.stream().anyMatch(decision -> decision.uid().equals(answer.uid()));
+    private static boolean isRecorded(Answer userDecision, List<Decision> decisions) {
+        return decisions.stream().anyMatch(decision -> decision.uid().equals(userDecision.uid()));
     }
 
     private static RecoveryDecisionStatus ignored(String why) {

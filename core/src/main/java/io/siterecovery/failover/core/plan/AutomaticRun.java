@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.plan;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunSpecBuilder;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
@@ -62,9 +62,7 @@ public final class AutomaticRun {
                                     observed.runs().stream()
                                             .filter(run -> recovers(run, group, start))
                                             .toList();
-                            open.stream()
-                                    .filter(AutomaticRun::waitsForPerson)
-                                    .forEach(unattend::add);
+                            open.stream().filter(AutomaticRun::waitsForUser).forEach(unattend::add);
                             if (open.isEmpty()) {
                                 (wasTried(group, observed) ? alone : ready).add(group);
                             }
@@ -105,7 +103,7 @@ public final class AutomaticRun {
                                                 && !RunDraft.isDone(step));
     }
 
-    private static boolean waitsForPerson(Run run) {
+    private static boolean waitsForUser(Run run) {
         return run.status().phase() == Phase.WAITING && !run.isUnattended();
     }
 
@@ -149,7 +147,7 @@ public final class AutomaticRun {
                         .unattended(true)
                         .build();
         return new RunEffect.CreateRun(
-                PREFIX + "site" + CopyNames.apart(identity).suffix(), spec, Map.of());
+                PREFIX + "site" + CloneNames.apart(identity).suffix(), spec, Map.of());
     }
 
     private AutomaticRun() {}

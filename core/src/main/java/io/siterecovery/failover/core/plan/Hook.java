@@ -47,11 +47,11 @@ public record Hook(String field, Step step, boolean atSource) {
     }
 
     /** The CronJob, Secret or VM that a hook names. */
-    public static ObjectName object(Step hook) {
+    public static SiteObjectName object(Step hook) {
         if (hook.job() != null) {
-            return ObjectName.parse(hook.job().cronJob());
+            return SiteObjectName.parse(hook.job().cronJob());
         }
-        return ObjectName.parse(
+        return SiteObjectName.parse(
                 hook.http() != null
                         ? hook.http().secret()
                         : Objects.requireNonNull(hook.probe()).vm());

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 public record HookChecks(
         Map<At, String> objections,
-        Function<ObjectName, Optional<GroupId>> groupOf,
+        Function<SiteObjectName, Optional<GroupId>> groupOf,
         Map<String, String> namespaces) {
 
     public record At(ClusterId site, String step) {}
@@ -105,7 +105,7 @@ public record HookChecks(
         if (hook.probe() == null) {
             return Optional.ofNullable(objections.get(new At(site, hook.name())));
         }
-        ObjectName vm = Hook.object(hook);
+        SiteObjectName vm = Hook.object(hook);
         boolean isMember =
                 groupOf.apply(vm)
                         .map(group -> new GroupRef(group.namespace(), group.name()))

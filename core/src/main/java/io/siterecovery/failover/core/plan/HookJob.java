@@ -143,7 +143,7 @@ public final class HookJob {
         Stream.of("initContainers", "containers")
                 .flatMap(list -> pod.path(list).valueStream())
                 .forEach(this::addContext);
-        ObjectName name = ObjectName.parse(start.job());
+        SiteObjectName name = SiteObjectName.parse(start.job());
         ObjectNode job =
                 JsonNodeFactory.instance
                         .objectNode()

@@ -42,9 +42,12 @@ public final class KeptTestWarnings {
         }
     }
 
-    private static Stream<String> warnings(String group, List<String> places) {
-        return places.stream()
-                .map(place -> "failing over %s removes its test VMs in %s".formatted(group, place));
+    private static Stream<String> warnings(String group, List<String> locations) {
+        return locations.stream()
+                .map(
+                        location ->
+                                "failing over %s removes its test VMs in %s"
+                                        .formatted(group, location));
     }
 
     private KeptTestWarnings() {}

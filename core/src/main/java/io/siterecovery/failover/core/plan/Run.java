@@ -2,10 +2,10 @@ package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
@@ -62,9 +62,9 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
 
     /** The entries of {@code spec.groups}; of several for one group, the first. */
     List<RecoveryRunSpec.Group> listed() {
-        Set<GroupId> seen = new HashSet<>();
+        Set<GroupId> visited = new HashSet<>();
         return Objects.requireNonNullElse(spec.groups(), List.<RecoveryRunSpec.Group>of()).stream()
-                .filter(group -> seen.add(idOf(group)))
+                .filter(group -> visited.add(idOf(group)))
                 .toList();
     }
 
@@ -98,7 +98,7 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
         Map<String, String> annotations = new TreeMap<>(meta.annotations());
         annotations
                 .keySet()
-                .retainAll(Limits.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
+                .retainAll(FailoverTimeouts.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
         annotations.put(ApiGroups.RUN_UID, meta.uid());
         decisions.reversed().stream()
                 .filter(decision -> decision.action() == RecoveryDecisionSpec.Action.CONFIRM)
@@ -110,22 +110,22 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
     /** The name of the run in which a site recovery follows a plan. Users have to type it. */
     String childRunName(String plan) {
         String prefix =
-                plan.length() <= MAX_PREFIX ? plan : "plan" + CopyNames.apart(plan).suffix();
+                plan.length() <= MAX_PREFIX ? plan : "plan" + CloneNames.apart(plan).suffix();
         return "%s-%.8s".formatted(prefix, meta.uid().replace("-", ""));
     }
 
     public String testNamespace() {
-        return Objects.requireNonNullElse(spec.testNamespace(), CopyNames.DEFAULT_NAMESPACE);
+        return Objects.requireNonNullElse(spec.testNamespace(), CloneNames.DEFAULT_NAMESPACE);
     }
 
     /**
      * The names of a namespace's copies in a test. Those of the plan's first namespace are
      * unchanged.
      */
-    public CopyNames copyNames(String namespace) {
+    public CloneNames copyNames(String namespace) {
         return namespace.equals(namespaces().getFirst())
-                ? CopyNames.UNCHANGED
-                : CopyNames.apart(namespace);
+                ? CloneNames.UNCHANGED
+                : CloneNames.apart(namespace);
     }
 
     /** The groups of a run that has started, in start order. */
@@ -234,7 +234,7 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
         String step =
                 hook.name().length() <= 40
                         ? hook.name()
-                        : hook.name().substring(0, 30) + CopyNames.apart(hook.name()).suffix();
+                        : hook.name().substring(0, 30) + CloneNames.apart(hook.name()).suffix();
         return namespace + "/" + childName(step, attempt);
     }
 

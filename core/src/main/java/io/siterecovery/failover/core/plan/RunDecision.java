@@ -8,9 +8,9 @@ import java.util.Map;
 /**
  * The next status of a run. It is stored first; then its effects are carried out.
  *
- * @param answered the status of each RecoveryDecision that was read, by name
+ * @param decisionStatuses the status of each RecoveryDecision that was read, by name
  */
 public record RunDecision(
         RecoveryRunStatus next,
         List<RunEffect> effects,
-        Map<String, RecoveryDecisionStatus> answered) {}
+        Map<String, RecoveryDecisionStatus> decisionStatuses) {}

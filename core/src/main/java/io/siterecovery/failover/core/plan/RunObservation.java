@@ -22,7 +22,7 @@ import java.util.function.Function;
  * @param done the batches that this instance has carried out, each with what it could not do
  * @param room empty until the target has been read
  * @param otherRuns those that have started and not ended
- * @param answers the RecoveryDecisions for this run that have no status yet, oldest first
+ * @param decisions the RecoveryDecisions for this run that have no status yet, oldest first
  */
 public record RunObservation(
         Instant now,
@@ -35,7 +35,7 @@ public record RunObservation(
         Function<GroupId, GroupState> groups,
         Source source,
         List<Run> otherRuns,
-        List<Answer> answers,
+        List<Answer> decisions,
         Function<GroupId, Contents> contents) {
 
     /**

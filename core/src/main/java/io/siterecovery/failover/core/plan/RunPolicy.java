@@ -29,11 +29,11 @@ public final class RunPolicy {
     private final RunDraft draft;
 
     private final GroupSteps groups;
-    private final CopySteps copies;
+    private final TestSteps copies;
     private final StageSteps stages;
     private final ActionSteps actions;
     private final RoomSteps room;
-    private final Answers answers;
+    private final Answers decisions;
     private final Overtaking overtaking;
 
     private RunPolicy(Run run, RunObservation observed) {
@@ -41,11 +41,11 @@ public final class RunPolicy {
         this.observed = observed;
         this.draft = new RunDraft(run, observed.now());
         this.groups = new GroupSteps(draft, observed);
-        this.copies = new CopySteps(draft, observed);
+        this.copies = new TestSteps(draft, observed);
         this.stages = run.isTest() ? copies : groups;
         this.actions = new ActionSteps(draft, observed);
         this.room = new RoomSteps(draft, observed);
-        this.answers = new Answers(draft, actions);
+        this.decisions = new Answers(draft, actions);
         this.overtaking = new Overtaking(draft, observed, groups);
     }
 
@@ -56,8 +56,11 @@ public final class RunPolicy {
     private RunDecision decide() {
         draft.trackForce(observed.source());
         Attendance.check(draft);
-        Map<String, RecoveryDecisionStatus> answered = new LinkedHashMap<>();
-        observed.answers().forEach(answer -> answered.put(answer.name(), answers.apply(answer)));
+        Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
+        observed.decisions()
+                .forEach(
+                        decision ->
+                                decisionStatuses.put(decision.name(), decisions.apply(decision)));
         List<Run> emergencies = RunConflicts.superseding(run, observed.otherRuns());
         if (draft.phase() != Phase.CLEANING_UP) {
             if (run.isCancelled()) {
@@ -68,14 +71,14 @@ public final class RunPolicy {
         }
         if (draft.needsConfirmation) {
             if (draft.failure == null) {
-                return new RunDecision(answers.status(), List.of(), answered);
+                return new RunDecision(decisions.status(), List.of(), decisionStatuses);
             }
             Attendance.resume(draft);
         }
         stages.observe();
         actions.observe();
         overtaking.check();
-        emergencies.forEach(this::giveWay);
+        emergencies.forEach(this::yieldToFailover);
         // Phases only lead forward, so this ends. One write stores all that needed no waiting.
         Phase before;
         do {
@@ -88,7 +91,7 @@ public final class RunPolicy {
                 Stream.of(stages.effects(), actions.effects(), draft.batches())
                         .flatMap(List::stream)
                         .toList();
-        return new RunDecision(answers.status(), effects, answered);
+        return new RunDecision(decisions.status(), effects, decisionStatuses);
     }
 
     private void advance() {
@@ -120,7 +123,7 @@ public final class RunPolicy {
     /**
      * A group that is released would refuse the emergency's Failover; one that is held gives way.
      */
-    private void giveWay(Run emergency) {
+    private void yieldToFailover(Run emergency) {
         RunConflicts.shared(run, emergency).stream()
                 .map(draft::step)
                 .filter(
@@ -280,7 +283,7 @@ public final class RunPolicy {
                 .findFirst()
                 .ifPresentOrElse(
                         step ->
-                                answers.request(
+                                decisions.request(
                                         groups.split().map(split -> split + ". ").orElse(""), step),
                         () -> draft.enter(phase, activity));
     }

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.PlanResolver.Resolution;
 import io.siterecovery.model.RecoveryPlanSpec;
@@ -31,7 +31,7 @@ public final class RunStart {
     public static final Duration LIST_TIMEOUT = Duration.ofSeconds(30);
 
     /** A request that no control plane read for this long may no longer be wanted. */
-    private static final Duration MAX_AGE = Limits.DEFAULT.failover();
+    private static final Duration MAX_AGE = FailoverTimeouts.DEFAULT.failover();
 
     /**
      * @param plan the RecoveryPlan that the run names, if it exists
@@ -135,7 +135,7 @@ public final class RunStart {
                     "RecoveryPlan %s is invalid: %s"
                             .formatted(run.spec().plan(), Lists.first(unusable, "; ")));
         }
-        plan.filter(_ -> run.isTest()).ifPresent(spec -> noteUntested(spec, resolved.plan()));
+        plan.filter(_ -> run.isTest()).ifPresent(spec -> recordUntested(spec, resolved.plan()));
         RecoveryPlanSpec included = new PlanSubset(draft, observed.hooks()).of(resolved.plan());
         if (included.stages().stream().allMatch(stage -> stage.namedGroups().isEmpty())) {
             return refuse(
@@ -194,7 +194,7 @@ public final class RunStart {
                 .problems(plan, resolved, target, inventory, resolved.steps().toList()::contains);
     }
 
-    private void noteUntested(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {
+    private void recordUntested(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {
         List<String> omitted =
                 plan.steps()
                         .filter(step -> resolved.steps().noneMatch(step::equals))

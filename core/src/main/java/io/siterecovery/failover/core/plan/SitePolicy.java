@@ -52,21 +52,24 @@ public final class SitePolicy {
         if (plans.mayBeRefused() || ownGroups().anyMatch(step -> step.childUid() == null)) {
             Attendance.check(draft);
         }
-        Answers answers = new Answers(draft, new ActionSteps(draft, observed));
-        Map<String, RecoveryDecisionStatus> answered = new LinkedHashMap<>();
-        observed.answers().forEach(answer -> answered.put(answer.name(), answers.apply(answer)));
+        Answers decisions = new Answers(draft, new ActionSteps(draft, observed));
+        Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
+        observed.decisions()
+                .forEach(
+                        decision ->
+                                decisionStatuses.put(decision.name(), decisions.apply(decision)));
         if (run.isCancelled()) {
             draft.abort("the run was cancelled");
         }
         if (draft.needsConfirmation) {
             if (draft.failure == null) {
-                return new RunDecision(answers.status(), List.of(), answered);
+                return new RunDecision(decisions.status(), List.of(), decisionStatuses);
             }
             Attendance.resume(draft);
         }
         if (draft.phase() == Phase.CHECKING && draft.failure != null) {
             draft.refuse(draft.failure);
-            return new RunDecision(answers.status(), List.of(), answered);
+            return new RunDecision(decisions.status(), List.of(), decisionStatuses);
         }
         if (draft.phase() == Phase.CHECKING) {
             KeptTestWarnings.add(draft, observed, ownGroups().toList());
@@ -82,7 +85,7 @@ public final class SitePolicy {
                 .forEach(step -> advance(GroupId.parse(step.name())).ifPresent(effects::add));
         conclude();
         GroupOutcomes.record(draft, observed);
-        return new RunDecision(answers.status(), effects, answered);
+        return new RunDecision(decisions.status(), effects, decisionStatuses);
     }
 
     /** The unfinished groups that no plan recovers. */

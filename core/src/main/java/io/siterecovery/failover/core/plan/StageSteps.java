@@ -5,7 +5,7 @@ import io.siterecovery.model.RecoveryRunStatus.Step;
 import java.util.List;
 
 /** Starts the groups of a run at the target: the groups themselves, or their copies in a test. */
-sealed interface StageSteps permits GroupSteps, CopySteps {
+sealed interface StageSteps permits GroupSteps, TestSteps {
 
     /** Copies the progress of the children into their steps. */
     void observe();

@@ -32,9 +32,11 @@ final class AcceptedMarks {
      * @param remaining the replicas of one resource that still count
      * @param gaps the gaps of rule P for them
      */
-    static List<ProofGap> among(List<ProofGap> gaps, Replication remaining, Situation at) {
+    static List<ProofGap> among(List<ProofGap> gaps, Replication remaining, Situation situation) {
         List<ProofGap> marks = gaps.stream().filter(gap -> isMarks(gap.issue())).toList();
-        return !at.confirmed() || marks.isEmpty() || maySoonBeRepaired(marks, remaining, at)
+        return !situation.confirmed()
+                        || marks.isEmpty()
+                        || maySoonBeRepaired(marks, remaining, situation)
                 ? List.of()
                 : marks;
     }
@@ -44,15 +46,15 @@ final class AcceptedMarks {
      * and a verify or resync has until {@code DRBD_WAIT_TIME}.
      */
     private static boolean maySoonBeRepaired(
-            List<ProofGap> marks, Replication remaining, Situation at) {
+            List<ProofGap> marks, Replication remaining, Situation situation) {
         Stream<DrbdCommand> byAgents =
-                new StuckReplicas(remaining, at.now())
+                new StuckReplicas(remaining, situation.now())
                         .staleLinks().stream()
                                 .filter(repair -> repair.agentCanRun() && !repair.hasFailed());
-        if (at.from().isEmpty()) {
+        if (situation.from().isEmpty()) {
             return byAgents.anyMatch(DrbdCommand::dropsLink);
         }
-        return !at.waited()
+        return !situation.waited()
                 && (byAgents.anyMatch(repair -> !repair.dropsLink())
                         || marks.stream()
                                 .anyMatch(

@@ -38,15 +38,15 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
      */
     static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
 
-    static DataAge of(EmergencyProof.Situation at, String resource) {
-        Replication all = at.replication();
+    static DataAge of(EmergencyProof.Situation situation, String resource) {
+        Replication all = situation.replication();
         return new DataAge(
-                all.reportsOf(resource, at.source()),
+                all.reportsOf(resource, situation.source()),
                 () ->
                         all.usedWith(resource).stream()
-                                .flatMap(disk -> all.reportsOf(disk, at.source()).stream())
+                                .flatMap(disk -> all.reportsOf(disk, situation.source()).stream())
                                 .toList(),
-                at.now());
+                situation.now());
     }
 
     /** Whether the first replica certainly lacks writes that the second one has. */
@@ -219,8 +219,8 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
         if (!Boolean.TRUE.equals(peer.inSync())) {
             return Stream.ofNullable(peer.lastInSyncAt());
         }
-        return report.heartbeat() instanceof Heartbeat.Received heard
-                ? Stream.of(heard.appendedAt())
+        return report.heartbeat() instanceof Heartbeat.Received heartbeat
+                ? Stream.of(heartbeat.appendedAt())
                 : Stream.empty();
     }
 

@@ -126,22 +126,22 @@ public final class EmergencyProof {
     private final ProofGaps gaps = new ProofGaps();
     private final Set<String> overridden = new TreeSet<>();
 
-    private EmergencyProof(Situation at) {
-        this(at, Set.of());
+    private EmergencyProof(Situation situation) {
+        this(situation, Set.of());
     }
 
-    private EmergencyProof(Situation at, Set<String> hosts) {
-        this.at = at;
+    private EmergencyProof(Situation situation, Set<String> hosts) {
+        this.at = situation;
         this.hosts = hosts;
-        at.replication().volumes().stream()
+        situation.replication().volumes().stream()
                 .flatMap(v -> v.resource().stream())
                 .distinct()
-                .forEach(r -> resources.put(r, new TargetReplicas(at, r)));
+                .forEach(r -> resources.put(r, new TargetReplicas(situation, r)));
     }
 
     /** The rule that applies, and the gaps in its proof. */
-    public static Evidence evaluate(Situation at) {
-        return new EmergencyProof(at).evaluate();
+    public static Evidence evaluate(Situation situation) {
+        return new EmergencyProof(situation).evaluate();
     }
 
     /**
@@ -150,15 +150,15 @@ public final class EmergencyProof {
      * <p>A connected Primary at the source is not such a fault if the source is reachable and has
      * not been inspected yet, because its VM can still be stopped.
      */
-    public static List<ProofGap> never(Situation at) {
-        EmergencyProof proof = new EmergencyProof(at);
+    public static List<ProofGap> vetoes(Situation situation) {
+        EmergencyProof proof = new EmergencyProof(situation);
         proof.resources.forEach(proof::addVetoes);
         return proof.gaps.toList();
     }
 
     /** Whether at least one replica of each resource at the target has a current report. */
-    public static boolean isReporting(Situation at) {
-        return new EmergencyProof(at)
+    public static boolean isReporting(Situation situation) {
+        return new EmergencyProof(situation)
                 .resources.values().stream().noneMatch(c -> c.reporting().isEmpty());
     }
 
@@ -170,29 +170,29 @@ public final class EmergencyProof {
      *     them
      */
     public static List<DrbdCommand> commandsAt(
-            ClusterId holder, Replication replication, Set<String> hosts, Instant now) {
+            ClusterId activeSite, Replication replication, Set<String> hosts, Instant now) {
         // The other site may have failed before it reported a new disk, and Kafka may have lost its
         // reports. Its name only selects reports.
         ClusterId other =
                 replication.reports().stream()
                         .map(NodeReport::cluster)
-                        .filter(site -> !site.equals(holder))
+                        .filter(site -> !site.equals(activeSite))
                         .findFirst()
-                        .orElseGet(() -> new ClusterId("not-" + holder.name()));
-        if (isInUseElsewhere(holder, replication, now)) {
+                        .orElseGet(() -> new ClusterId("not-" + activeSite.name()));
+        if (isInUseElsewhere(activeSite, replication, now)) {
             return List.of();
         }
-        boolean otherSiteAnswers =
+        boolean otherSiteReachable =
                 replication.reports().stream()
-                        .filter(r -> !r.cluster().equals(holder))
+                        .filter(r -> !r.cluster().equals(activeSite))
                         .anyMatch(r -> r.isCurrentAt(now, Freshness.PROOF));
         Situation situation =
                 new Situation(
                         replication,
                         other,
-                        holder,
+                        activeSite,
                         Optional.empty(),
-                        otherSiteAnswers,
+                        otherSiteReachable,
                         Optional.empty(),
                         true,
                         now);
@@ -201,10 +201,10 @@ public final class EmergencyProof {
 
     /** Whether a current report shows a node of another site as Primary. */
     private static boolean isInUseElsewhere(
-            ClusterId holder, Replication replication, Instant now) {
+            ClusterId activeSite, Replication replication, Instant now) {
         Set<String> own = new TreeSet<>();
         for (NodeReport report : replication.reports()) {
-            if (report.cluster().equals(holder)) {
+            if (report.cluster().equals(activeSite)) {
                 own.add(report.node());
             }
         }
@@ -223,11 +223,11 @@ public final class EmergencyProof {
     }
 
     private Evidence evaluate() {
-        unknown();
+        requireKnownResources();
         resources.forEach(this::addVetoes);
-        resources.forEach(this::flaws);
+        resources.forEach(this::requireUsableTargetReplicas);
         if (at.sourceReachable()) {
-            stopped();
+            requireSourceStopped();
             boolean needsConfirmation =
                     resources.values().stream()
                             .map(TargetReplicas::lostPeers)
@@ -237,7 +237,7 @@ public final class EmergencyProof {
             return evidence(needsConfirmation ? Rule.F : Rule.R, commands);
         }
         ProofGaps quorum = new ProofGaps();
-        resources.forEach((resource, replicas) -> quorum(resource, replicas, quorum));
+        resources.forEach((resource, replicas) -> requireQuorum(resource, replicas, quorum));
         if (at.replication().volumes().isEmpty() && !at.confirmed()) {
             quorum.add(
                     Set.of(),
@@ -257,7 +257,7 @@ public final class EmergencyProof {
     }
 
     /** A disk without a known DRBD resource proves nothing. */
-    private void unknown() {
+    private void requireKnownResources() {
         for (GroupVolume volume : at.replication().volumes()) {
             if (volume.resource().isEmpty()) {
                 gaps.add(volume.unresolved());
@@ -267,7 +267,9 @@ public final class EmergencyProof {
 
     private void addVetoes(String resource, TargetReplicas replicas) {
         for (NodeReport report : replicas.reporting()) {
-            report.state().peers().forEach(peer -> writer(resource, replicas, report, peer));
+            report.state()
+                    .peers()
+                    .forEach(peer -> requireNoOtherWriter(resource, replicas, report, peer));
             if (replicas.isBehind(report)) {
                 gaps.add(
                         gap(
@@ -278,18 +280,19 @@ public final class EmergencyProof {
         }
         if (replicas.usable().isEmpty()) {
             replicas.problems().stream()
-                    .filter(Problem::never)
+                    .filter(Problem::isVeto)
                     .forEach(
-                            flaw ->
+                            problem ->
                                     gaps.add(
                                             gap(
                                                     resource,
-                                                    flaw.issue(),
-                                                    replicas.isTransient(flaw))));
+                                                    problem.issue(),
+                                                    replicas.isTransient(problem))));
         }
     }
 
-    private void writer(String resource, TargetReplicas replicas, NodeReport report, Peer peer) {
+    private void requireNoOtherWriter(
+            String resource, TargetReplicas replicas, NodeReport report, Peer peer) {
         boolean mayStillStop = at.sourceReachable() && at.inspection().isEmpty();
         if (peer.connection().is(CONNECTED)
                 && peer.role().is(PRIMARY)
@@ -306,7 +309,7 @@ public final class EmergencyProof {
     }
 
     /** Adds the problems of individual target nodes, unless these nodes may be skipped. */
-    private void flaws(String resource, TargetReplicas replicas) {
+    private void requireUsableTargetReplicas(String resource, TargetReplicas replicas) {
         if (replicas.areUnknown()) {
             List<ReplicaIssue> failed = failedDisks(resource);
             if (failed.isEmpty()) {
@@ -324,11 +327,11 @@ public final class EmergencyProof {
                 gaps.add(gap(resource, report.issue(NodeProblem.NO_REPORT_SINCE_FENCING), true));
             }
         }
-        for (Problem flaw : replicas.problems()) {
+        for (Problem problem : replicas.problems()) {
             if (replicas.maySkipOthers()) {
-                overridden.add(ReplicaMessages.of(flaw.issue()));
+                overridden.add(ReplicaMessages.of(problem.issue()));
             } else {
-                gaps.add(gap(resource, flaw.issue(), replicas.isTransient(flaw)));
+                gaps.add(gap(resource, problem.issue(), replicas.isTransient(problem)));
             }
         }
     }
@@ -347,14 +350,14 @@ public final class EmergencyProof {
      * target is still connected to the source, rule P has to hold, too, except for {@link
      * AcceptedMarks}.
      */
-    private void stopped() {
+    private void requireSourceStopped() {
         if (at.from().isPresent()) {
             gaps.addAll(PlannedProof.leftAt(at.source(), at.inspection()));
         }
-        resources.forEach(this::stopped);
+        resources.forEach(this::requireSourceStopped);
     }
 
-    private void stopped(String resource, TargetReplicas replicas) {
+    private void requireSourceStopped(String resource, TargetReplicas replicas) {
         replicas.lostPeers().overridden().map(ReplicaMessages::of).forEach(overridden::add);
         if (at.from().isPresent()) {
             replicas.lostPeers()
@@ -390,7 +393,7 @@ public final class EmergencyProof {
      * one such replica is enough. Without it, each replica needs a quorum, so that a VM can run on
      * any of them.
      */
-    private void quorum(String resource, TargetReplicas replicas, ProofGaps quorum) {
+    private void requireQuorum(String resource, TargetReplicas replicas, ProofGaps quorum) {
         List<NodeReport> asked =
                 replicas.usable().isEmpty() ? replicas.reporting() : replicas.usable();
         ProofGaps all = new ProofGaps();

@@ -45,7 +45,7 @@ public record Evidence(
 
     /** Includes gaps that concern the whole group. */
     public List<ProofGap> gapsOf(String vm) {
-        return gaps.stream().filter(lack -> lack.concerns(vm)).toList();
+        return gaps.stream().filter(gap -> gap.concerns(vm)).toList();
     }
 
     /** The messages of all gaps. */

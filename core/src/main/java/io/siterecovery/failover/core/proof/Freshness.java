@@ -33,20 +33,20 @@ public enum Freshness {
     public boolean isCurrent(Heartbeat heartbeat, String incarnation, Instant now) {
         return switch (heartbeat) {
             case Heartbeat.Missing _ -> false;
-            case Heartbeat.Received heard ->
-                    heard.complete()
-                            && heard.incarnation().equals(incarnation)
-                            && isAlive(heard.appendedAt(), now);
+            case Heartbeat.Received received ->
+                    received.complete()
+                            && received.incarnation().equals(incarnation)
+                            && isAlive(received.appendedAt(), now);
         };
     }
 
     /** Whether the agent runs, even if it cannot report any disks. */
-    public boolean isAlive(Instant lastHeard, Instant now) {
-        return !until(lastHeard).isBefore(now);
+    public boolean isAlive(Instant lastReport, Instant now) {
+        return !until(lastReport).isBefore(now);
     }
 
-    /** When facts received at {@code lastHeard} expire if no heartbeat follows. */
-    public Instant until(Instant lastHeard) {
-        return lastHeard.plus(maxAge);
+    /** When facts received at {@code lastReport} expire if no heartbeat follows. */
+    public Instant until(Instant lastReport) {
+        return lastReport.plus(maxAge);
     }
 }

@@ -87,8 +87,8 @@ public final class LostHosts {
                 .map(Host::heartbeat)
                 .noneMatch(
                         heartbeat ->
-                                heartbeat instanceof Heartbeat.Received heard
-                                        && Freshness.REPORT.isAlive(heard.appendedAt(), now));
+                                heartbeat instanceof Heartbeat.Received received
+                                        && Freshness.REPORT.isAlive(received.appendedAt(), now));
     }
 
     private static List<NodeReport> reporting(

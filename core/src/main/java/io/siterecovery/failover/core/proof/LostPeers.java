@@ -103,7 +103,7 @@ record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
      * agent has reported other disks of the group, or none.
      */
     private boolean lostHostWithoutReport() {
-        Stream<String> silent =
+        Stream<String> unreachable =
                 at.replication().reports().stream()
                         .filter(r -> r.cluster().equals(at.source()))
                         .filter(r -> !r.isCurrentAt(at.now(), Freshness.PROOF))
@@ -113,7 +113,7 @@ record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
                         .filter(host -> host.cluster().equals(at.source()))
                         .filter(host -> !host.isAliveAt(at.now()))
                         .map(Host::node);
-        return Stream.concat(silent, unreported).anyMatch(peersWithoutReport()::contains);
+        return Stream.concat(unreachable, unreported).anyMatch(peersWithoutReport()::contains);
     }
 
     static boolean isConnected(NodeReport report, String node) {

@@ -93,7 +93,7 @@ record MarkedLink(NodeReport replica, Peer peer) {
     }
 
     /** Present if the link is a Primary's, and only a user can decide that its data is correct. */
-    Optional<Difference> difference(List<NodeReport> reports) {
+    Optional<BlockDifference> difference(List<NodeReport> reports) {
         Optional<MarkedLink> other = otherEnd(reports);
         // The two ends report the end of a verify or resync at different times.
         if (other.filter(end -> !end.isIdle()).isPresent()) {
@@ -112,7 +112,7 @@ record MarkedLink(NodeReport replica, Peer peer) {
                                         || other.filter(o -> needsVerify(o.peer())).isEmpty())
                 .map(
                         end ->
-                                new Difference(
+                                new BlockDifference(
                                         end.replica(),
                                         end.peer(),
                                         end.otherEnd(reports).map(back -> back.replica().cluster()),
@@ -146,11 +146,11 @@ record MarkedLink(NodeReport replica, Peer peer) {
     }
 
     private boolean isNewer() {
-        return says(peer, PeerVolume::newer);
+        return reports(peer, PeerVolume::newer);
     }
 
     private boolean isUnexplained() {
-        return says(peer, PeerVolume::unexplained);
+        return reports(peer, PeerVolume::unexplained);
     }
 
     private Optional<MarkedLink> otherEnd(List<NodeReport> reports) {
@@ -165,15 +165,15 @@ record MarkedLink(NodeReport replica, Peer peer) {
     }
 
     static boolean needsVerify(Peer peer) {
-        return says(peer, PeerVolume::verifyNeeded);
+        return reports(peer, PeerVolume::verifyNeeded);
     }
 
     /** Whether the peer may lack writes that DRBD will not copy to it by itself. */
     static boolean hidesWrites(Peer peer) {
-        return needsVerify(peer) || says(peer, PeerVolume::newer);
+        return needsVerify(peer) || reports(peer, PeerVolume::newer);
     }
 
-    private static boolean says(Peer peer, Function<PeerVolume, @Nullable Boolean> flag) {
+    private static boolean reports(Peer peer, Function<PeerVolume, @Nullable Boolean> flag) {
         return peer.volumes().stream().anyMatch(v -> Boolean.TRUE.equals(flag.apply(v)));
     }
 }

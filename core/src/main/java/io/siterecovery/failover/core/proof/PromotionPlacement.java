@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /** Chooses the node on which a disk must accept writes. A VM needs all its disks on one node. */
 final class PromotionPlacement {
 
-    private final Situation at;
+    private final Situation situation;
     private final Map<String, TargetReplicas> resources;
     private final Set<String> hosts;
     private final Map<String, Instant> lostAt;
@@ -23,8 +23,9 @@ final class PromotionPlacement {
     /**
      * @param hosts nodes on which the waiting VMs are scheduled; empty if none is
      */
-    PromotionPlacement(Situation at, Map<String, TargetReplicas> resources, Set<String> hosts) {
-        this.at = at;
+    PromotionPlacement(
+            Situation situation, Map<String, TargetReplicas> resources, Set<String> hosts) {
+        this.situation = situation;
         this.resources = resources;
         this.hosts = hosts;
         this.lostAt = lostAt();
@@ -33,7 +34,7 @@ final class PromotionPlacement {
     /** Prefers the node that can already write most disks of the VM, so the choice is stable. */
     Optional<NodeReport> bestFor(String resource) {
         List<NodeReport> fit = replicas(resource).usable();
-        List<String> disks = at.replication().usedWith(resource);
+        List<String> disks = situation.replication().usedWith(resource);
         List<NodeReport> withAll =
                 fit.stream()
                         .filter(
@@ -79,7 +80,7 @@ final class PromotionPlacement {
     }
 
     private DataAge age(String resource) {
-        return DataAge.of(at, resource);
+        return DataAge.of(situation, resource);
     }
 
     private long writable(String node, List<String> disks) {
@@ -101,8 +102,8 @@ final class PromotionPlacement {
     /** When each node of the target was last in sync with the source, over all its disks. */
     private Map<String, Instant> lostAt() {
         Map<String, Instant> lostAt = new HashMap<>();
-        for (NodeReport report : at.replication().reports()) {
-            if (report.cluster().equals(at.target())) {
+        for (NodeReport report : situation.replication().reports()) {
+            if (report.cluster().equals(situation.target())) {
                 age(report.state().resource())
                         .lastInSync(report)
                         .ifPresent(

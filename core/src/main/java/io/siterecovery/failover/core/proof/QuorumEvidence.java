@@ -85,14 +85,14 @@ final class QuorumEvidence {
                                         .filter(host -> host.cluster().equals(source))
                                         .map(Replication.Host::node))
                         .collect(Collectors.toSet());
-        Stream<String> seen =
+        Stream<String> observed =
                 replication.reports().stream()
                         .filter(r -> r.state().resource().equals(resource))
                         .flatMap(r -> r.state().peers().stream())
                         .filter(QuorumVotes::isDiskless)
                         .map(Peer::name)
                         .filter(hosts::contains);
-        return Stream.concat(reported, seen)
+        return Stream.concat(reported, observed)
                 .filter(node -> !replication.removed().contains(node))
                 .distinct()
                 .sorted()

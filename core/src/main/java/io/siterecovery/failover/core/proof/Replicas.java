@@ -120,10 +120,10 @@ public final class Replicas {
     }
 
     private Optional<NodeReport> reporter(ClusterId site) {
-        List<NodeReport> heard = reportingWithDisk(site);
-        return heard.isEmpty()
+        List<NodeReport> reporting = reportingWithDisk(site);
+        return reporting.isEmpty()
                 ? at(site).stream().filter(this::isReporting).findFirst()
-                : Optional.of(heard.getFirst());
+                : Optional.of(reporting.getFirst());
     }
 
     /** Nodes with a disk of the volume whose reports are not current. */

@@ -80,8 +80,8 @@ public record Replication(
     public record Host(ClusterId cluster, String node, Heartbeat heartbeat) {
 
         boolean isAliveAt(Instant now) {
-            return heartbeat instanceof Heartbeat.Received heard
-                    && Freshness.PROOF.isAlive(heard.appendedAt(), now);
+            return heartbeat instanceof Heartbeat.Received heartbeat
+                    && Freshness.PROOF.isAlive(heartbeat.appendedAt(), now);
         }
     }
 
@@ -189,9 +189,9 @@ public record Replication(
         ReplicaIssue whyNotCurrent(Instant now, Freshness freshness) {
             return issue(
                     switch (heartbeat) {
-                        case Heartbeat.Received heard
-                                when freshness.isAlive(heard.appendedAt(), now) ->
-                                heard.moduleLoaded()
+                        case Heartbeat.Received heartbeat
+                                when freshness.isAlive(heartbeat.appendedAt(), now) ->
+                                heartbeat.moduleLoaded()
                                         ? NodeProblem.AGENT_RELOADING
                                         : NodeProblem.MODULE_NOT_LOADED;
                         case Heartbeat.Received _, Heartbeat.Missing _ ->

@@ -201,9 +201,9 @@ public final class ResourceOutlook {
             return false;
         }
         // A replica may exist whose agent has not reported it.
-        List<NodeReport> heard = reporting(replication.reports()).toList();
-        return !heard.isEmpty()
-                && heard.stream()
+        List<NodeReport> reporting = reporting(replication.reports()).toList();
+        return !reporting.isEmpty()
+                && reporting.stream()
                         .flatMap(report -> report.state().peers().stream())
                         .filter(peer -> !QuorumVotes.isDiskless(peer))
                         .map(Peer::name)
@@ -211,7 +211,7 @@ public final class ResourceOutlook {
                                 node ->
                                         active.names().contains(node)
                                                 || replication.removed().contains(node)
-                                                || heard.stream()
+                                                || reporting.stream()
                                                         .anyMatch(r -> r.node().equals(node)));
     }
 

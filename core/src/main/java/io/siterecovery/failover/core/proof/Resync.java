@@ -45,7 +45,7 @@ public record Resync(long bytesLeft, Optional<Duration> estimate) {
 
     /** Empty if no current report shows a running resync. */
     public static Optional<Resync> of(Replication replication, Instant now) {
-        List<NodeReport> heard =
+        List<NodeReport> reporting =
                 replication.reports().stream()
                         .filter(r -> r.isCurrentAt(now, Freshness.REPORT))
                         .toList();
@@ -53,15 +53,15 @@ public record Resync(long bytesLeft, Optional<Duration> estimate) {
         List<Resync> running =
                 replication.volumes().stream()
                         .filter(v -> volumes.add(List.of(v.resource(), v.number())))
-                        .flatMap(v -> of(v, heard).stream())
+                        .flatMap(v -> of(v, reporting).stream())
                         .toList();
         return running.stream().reduce(Resync::and);
     }
 
     /** Both nodes report the same resync: the larger remainder and the lower speed are used. */
-    private static Optional<Resync> of(GroupVolume volume, List<NodeReport> heard) {
+    private static Optional<Resync> of(GroupVolume volume, List<NodeReport> reporting) {
         List<PeerVolume> syncing =
-                heard.stream()
+                reporting.stream()
                         .filter(
                                 r ->
                                         volume.resource()

@@ -34,7 +34,7 @@ sealed interface ReturningReplica {
      * @param exact whether every write that it acknowledged was replicated or began a generation
      * @param suspect whether it has shown signs of writes of its own
      */
-    record Away(Instant seenAt, boolean exact, boolean suspect) implements ReturningReplica {}
+    record Away(Instant observedAt, boolean exact, boolean suspect) implements ReturningReplica {}
 
     /** It has marked at most this much as its own writes. */
     record Wrote(long bytes) implements ReturningReplica {}
@@ -56,7 +56,7 @@ sealed interface ReturningReplica {
         }
         Optional<Away> watched =
                 before.map(Away.class::cast)
-                        .filter(away -> !away.seenAt().plus(MAX_GAP).isBefore(link.now()));
+                        .filter(away -> !away.observedAt().plus(MAX_GAP).isBefore(link.now()));
         List<NodeReport> targets = link.targets().stream().filter(NodeReport::hasDisk).toList();
         List<Peer> own = peers(replica, targets);
         List<Peer> theirs =

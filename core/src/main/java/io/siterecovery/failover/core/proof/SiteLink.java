@@ -179,15 +179,17 @@ record SiteLink(
     /** Its agent may have died before the node became Primary, so its last role proves nothing. */
     private boolean hasNoWritesOfItsOwn(NodeReport unheard) {
         List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
-        List<NodeReport> heard = reporting(all);
+        List<NodeReport> reporting = reporting(all);
         return isSynchronous()
-                && (heard.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
-                        || heard.stream()
+                && (reporting.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
+                        || reporting.stream()
                                 .noneMatch(
                                         r ->
                                                 QuorumVotes.of(r, all)
                                                         .isPossibleAmong(
-                                                                node -> !isAmong(node, heard))));
+                                                                node ->
+                                                                        !isAmong(
+                                                                                node, reporting))));
     }
 
     /**
@@ -304,10 +306,10 @@ record SiteLink(
 
     /** The heartbeats of a later run of the agent say nothing about this report. */
     static Instant lastReported(NodeReport report) {
-        return report.heartbeat() instanceof Heartbeat.Received heard
-                        && heard.complete()
-                        && heard.incarnation().equals(report.state().incarnation())
-                ? heard.appendedAt()
+        return report.heartbeat() instanceof Heartbeat.Received heartbeat
+                        && heartbeat.complete()
+                        && heartbeat.incarnation().equals(report.state().incarnation())
+                ? heartbeat.appendedAt()
                 : observedAt(report);
     }
 

@@ -74,8 +74,8 @@ public record StuckReplicas(Replication replication, Instant now) {
     }
 
     /** The links of a site's Primaries that are resynced only with a user's approval. */
-    public List<Difference> differences(ClusterId site) {
-        Map<String, Difference> byId = new LinkedHashMap<>();
+    public List<BlockDifference> differences(ClusterId site) {
+        Map<String, BlockDifference> byId = new LinkedHashMap<>();
         replication.reports().stream()
                 .flatMap(
                         replica ->

@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 final class TargetReplicas {
 
     /**
-     * @param never rule N forbids the start because of this problem, unless another replica is
+     * @param isVeto rule N forbids the start because of this problem, unless another replica is
      *     usable
      */
-    record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean never) {}
+    record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean isVeto) {}
 
     private static final Duration TO_RELOAD = Duration.ofSeconds(30);
     private static final Duration TO_RESTART = Duration.ofSeconds(10);
@@ -43,7 +43,7 @@ final class TargetReplicas {
     /** A node that has lost its power stays Ready for 50 s, with Kubernetes' defaults. */
     private static final Duration TO_BE_NOT_READY = Duration.ofSeconds(60);
 
-    private final Situation at;
+    private final Situation situation;
     private final String resource;
     private final Set<Integer> numbers;
     private final List<NodeReport> reporting = new ArrayList<>();
@@ -58,17 +58,17 @@ final class TargetReplicas {
     /** Nodes with a permanent problem. They are skipped, because another may soon be usable. */
     private final Set<String> hostsWithPermanentProblems = new TreeSet<>();
 
-    TargetReplicas(Situation at, String resource) {
-        this.at = at;
+    TargetReplicas(Situation situation, String resource) {
+        this.situation = situation;
         this.resource = resource;
-        this.numbers = at.replication().numbersOf(resource);
-        for (NodeReport report : at.replication().reportsOf(resource, at.target())) {
+        this.numbers = situation.replication().numbersOf(resource);
+        for (NodeReport report : situation.replication().reportsOf(resource, situation.target())) {
             if (disks(report).findAny().isPresent()) {
                 register(report);
             }
         }
-        this.age = DataAge.of(at, resource);
-        this.lostPeers = new LostPeers(at, resource, reporting);
+        this.age = DataAge.of(situation, resource);
+        this.lostPeers = new LostPeers(situation, resource, reporting);
         reporting.forEach(this::assess);
         setOlderOnesAside();
         newerReadyHosts().forEach(this::await);
@@ -107,7 +107,7 @@ final class TargetReplicas {
 
     /** Whether problems of other nodes can only delay the start, and not prevent it. */
     boolean hasEnoughUsable() {
-        return at.confirmed() && !usable.isEmpty();
+        return situation.confirmed() && !usable.isEmpty();
     }
 
     /**
@@ -117,7 +117,7 @@ final class TargetReplicas {
      */
     private boolean mayNewerHostReturn() {
         return usable.stream().noneMatch(this::acceptsWrites)
-                && at.replication().reportsOf(resource, at.target()).stream()
+                && situation.replication().reportsOf(resource, situation.target()).stream()
                         .filter(
                                 report ->
                                         report.hasDisk()
@@ -140,19 +140,19 @@ final class TargetReplicas {
     private boolean mayReportSoon(NodeReport report) {
         return report.heartbeat() instanceof Heartbeat.Received heartbeat
                 && heartbeat.moduleLoaded()
-                && Freshness.REPORT.isAlive(heartbeat.appendedAt(), at.now())
+                && Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
                 && (heartbeat.complete()
                         || heartbeat
                                 .reloadingSince()
-                                .filter(at.now().minus(TO_RELOAD)::isBefore)
+                                .filter(situation.now().minus(TO_RELOAD)::isBefore)
                                 .isPresent()
                         || isNewest(report));
     }
 
     /** Nodes that may have newer data than any usable replica, and whose agent alone has failed. */
     private Stream<NodeReport> newerReadyHosts() {
-        return at.replication().reportsOf(resource, at.target()).stream()
-                .filter(report -> at.replication().ready().contains(report.node()))
+        return situation.replication().reportsOf(resource, situation.target()).stream()
+                .filter(report -> situation.replication().ready().contains(report.node()))
                 .filter(report -> !usable.isEmpty() && disks(report).findAny().isPresent())
                 .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
                 .filter(
@@ -169,12 +169,12 @@ final class TargetReplicas {
     }
 
     private boolean isSilentFor(NodeReport report, Duration time) {
-        return report.heartbeat() instanceof Heartbeat.Received heard
-                && heard.appendedAt().plus(time).isBefore(at.now());
+        return report.heartbeat() instanceof Heartbeat.Received heartbeat
+                && heartbeat.appendedAt().plus(time).isBefore(situation.now());
     }
 
     private void await(NodeReport report) {
-        problems.removeIf(flaw -> flaw.node().equals(report.node()));
+        problems.removeIf(problem -> problem.node().equals(report.node()));
         problems.add(
                 new Problem(
                         report.node(),
@@ -186,8 +186,8 @@ final class TargetReplicas {
     /** Only the agent has failed if a source node is still connected to the host. */
     private boolean isUpAndNewer(NodeReport report) {
         return isNewest(report)
-                && at.replication().reportsOf(resource, at.source()).stream()
-                        .filter(source -> source.isCurrentAt(at.now(), Freshness.PROOF))
+                && situation.replication().reportsOf(resource, situation.source()).stream()
+                        .filter(source -> source.isCurrentAt(situation.now(), Freshness.PROOF))
                         .anyMatch(source -> LostPeers.isConnected(source, report.node()));
     }
 
@@ -199,8 +199,8 @@ final class TargetReplicas {
      * Whether the problem may be transient: it clears automatically, or another replica becomes
      * usable and is enough.
      */
-    boolean isTransient(Problem flaw) {
-        return flaw.isTransient()
+    boolean isTransient(Problem problem) {
+        return problem.isTransient()
                 || mayOneBecomeUsable(_ -> true)
                 || (hasEnoughUsable() && !maySkipOthers());
     }
@@ -213,9 +213,9 @@ final class TargetReplicas {
 
     /** One host is enough only with {@code force: true}. */
     private boolean mayOneBecomeUsable(Predicate<String> hosts) {
-        return at.confirmed()
+        return situation.confirmed()
                 && problems.stream()
-                        .filter(flaw -> hosts.test(flaw.node()))
+                        .filter(problem -> hosts.test(problem.node()))
                         .collect(Collectors.groupingBy(Problem::node))
                         .values()
                         .stream()
@@ -310,19 +310,21 @@ final class TargetReplicas {
      * wait.
      */
     private void waitForUncertainReplicas() {
-        List<String> heardHosts = reporting.stream().map(NodeReport::node).toList();
-        if (usable.isEmpty() && mayOneBecomeUsable(heardHosts::contains)) {
+        List<String> reportingHosts = reporting.stream().map(NodeReport::node).toList();
+        if (usable.isEmpty() && mayOneBecomeUsable(reportingHosts::contains)) {
             problems.stream()
-                    .filter(flaw -> !flaw.isTransient())
+                    .filter(problem -> !problem.isTransient())
                     .map(Problem::node)
                     .forEach(hostsWithPermanentProblems::add);
-            problems.replaceAll(flaw -> new Problem(flaw.node(), flaw.issue(), true, flaw.never()));
+            problems.replaceAll(
+                    problem ->
+                            new Problem(problem.node(), problem.issue(), true, problem.isVeto()));
         }
     }
 
     private void register(NodeReport report) {
-        if (!report.isCurrentAt(at.now(), Freshness.PROOF)) {
-            ReplicaIssue issue = report.whyNotCurrent(at.now(), Freshness.PROOF);
+        if (!report.isCurrentAt(situation.now(), Freshness.PROOF)) {
+            ReplicaIssue issue = report.whyNotCurrent(situation.now(), Freshness.PROOF);
             problems.add(new Problem(report.node(), issue, mayComeBack(report), false));
         } else {
             reporting.add(report);
@@ -331,7 +333,7 @@ final class TargetReplicas {
 
     private void assess(NodeReport report) {
         List<Problem> own =
-                new ReplicaProblems(at, resource)
+                new ReplicaProblems(situation, resource)
                         .of(report, mayBeForced(report) ? List.of() : disks(report).toList());
         if (own.isEmpty()) {
             usable.add(report);
@@ -346,17 +348,17 @@ final class TargetReplicas {
     private boolean mayComeBack(NodeReport report) {
         return switch (report.heartbeat()) {
             case Heartbeat.Missing _ -> true;
-            case Heartbeat.Received heard ->
-                    heard.moduleLoaded()
-                            && (Freshness.REPORT.isAlive(heard.appendedAt(), at.now())
+            case Heartbeat.Received heartbeat ->
+                    heartbeat.moduleLoaded()
+                            && (Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
                                     || noneIsReporting());
         };
     }
 
     private boolean noneIsReporting() {
-        return at.replication().reports().stream()
-                .filter(r -> r.cluster().equals(at.target()))
-                .noneMatch(r -> r.isCurrentAt(at.now(), Freshness.REPORT));
+        return situation.replication().reports().stream()
+                .filter(r -> r.cluster().equals(situation.target()))
+                .noneMatch(r -> r.isCurrentAt(situation.now(), Freshness.REPORT));
     }
 
     /**
@@ -365,7 +367,7 @@ final class TargetReplicas {
      */
     List<NodeReport> stillPromoted() {
         return reporting.stream()
-                .filter(report -> at.from().isPresent() && report.state().role().is(PRIMARY))
+                .filter(report -> situation.from().isPresent() && report.state().role().is(PRIMARY))
                 .filter(
                         report ->
                                 report.state().volumes().stream()
@@ -388,20 +390,22 @@ final class TargetReplicas {
      * sure that the source is off knows that it is, and has to tell DRBD by a command on the node.
      */
     boolean mayBeForced(NodeReport report) {
-        return at.confirmed()
-                && (!at.sourceReachable() || lostPeers.areMissing() || isConnectedToSource(report))
+        return situation.confirmed()
+                && (!situation.sourceReachable()
+                        || lostPeers.areMissing()
+                        || isConnectedToSource(report))
                 && disks(report)
                         .allMatch(
                                 v ->
                                         v.disk().is(UP_TO_DATE)
                                                 || (v.disk().is(CONSISTENT)
-                                                        && (at.waited()
+                                                        && (situation.waited()
                                                                 || Boolean.FALSE.equals(
                                                                         v.quorum()))));
     }
 
     boolean isAtTarget(String node) {
-        return at.replication().reportsOf(resource, at.target()).stream()
+        return situation.replication().reportsOf(resource, situation.target()).stream()
                 .anyMatch(r -> r.node().equals(node));
     }
 
@@ -425,7 +429,7 @@ final class TargetReplicas {
      * disk for a VM at any time, and its API server, which could prevent that, is unreachable.
      */
     Optional<ProofGap> sharesItsQuorum(NodeReport here) {
-        return at.replication().reportsOf(resource, at.source()).stream()
+        return situation.replication().reportsOf(resource, situation.source()).stream()
                 .map(NodeReport::node)
                 .filter(node -> LostPeers.isConnected(here, node))
                 .findFirst()
@@ -441,7 +445,7 @@ final class TargetReplicas {
     }
 
     boolean isConnectedToSource(NodeReport here) {
-        return at.replication().reportsOf(resource, at.source()).stream()
+        return situation.replication().reportsOf(resource, situation.source()).stream()
                 .filter(s -> disks(s).findAny().isPresent())
                 .anyMatch(s -> LostPeers.isConnected(here, s.node()));
     }

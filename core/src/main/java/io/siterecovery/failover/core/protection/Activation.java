@@ -191,11 +191,11 @@ final class Activation {
 
     private static ProtectionStep started(
             ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
-        Optional<ProtectionStep> upkeep = Replication.upkeep(status, observed);
+        Optional<ProtectionStep> upkeep = ProtectedVmUpkeep.upkeep(status, observed);
         if (upkeep.isPresent()) {
             return upkeep.get();
         }
-        if (vm.meantToRun() && !vm.running()) {
+        if (vm.shouldRun() && !vm.running()) {
             return report(
                     status,
                     "the VM is starting on its replicated disks"
@@ -247,7 +247,7 @@ final class Activation {
         if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
-        if (vm.halted() && vm.meantToRun()) {
+        if (vm.halted() && vm.shouldRun()) {
             return new StartAsBefore();
         }
         if (observed.any(Replica::isCutOver)) {

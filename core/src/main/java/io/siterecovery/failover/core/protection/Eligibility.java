@@ -74,24 +74,24 @@ public final class Eligibility {
     }
 
     public static Result of(Subject subject, List<Policy> policies) {
-        ProtectionRequestSpec order = subject.request();
-        String vm = "VM " + order.vmName();
+        ProtectionRequestSpec request = subject.request();
+        String vm = "VM " + request.vmName();
         if (subject.source().isEmpty()) {
             return refused(
                     "sourceCluster %s is not a cluster of this deployment; set it to the cluster that runs %s, as named in the DRBDReplicationPolicy"
-                            .formatted(UserText.line(order.sourceCluster()), vm));
+                            .formatted(UserText.line(request.sourceCluster()), vm));
         }
         String source = subject.source().get();
         if (!subject.namespaceIsOurs()) {
             return refused(
                     "namespace %s does not belong to this deployment; add it to spec.namespaces of its"
-                                    .formatted(order.vmNamespace())
+                                    .formatted(request.vmNamespace())
                             + " ProtectionZone");
         }
         if (subject.vm().isEmpty()) {
             return refused(
                     "%s does not exist in namespace %s on %s; check vmName, vmNamespace and"
-                                    .formatted(vm, order.vmNamespace(), source)
+                                    .formatted(vm, request.vmNamespace(), source)
                             + " sourceCluster");
         }
         List<String> faults = new ArrayList<>(subject.taken().stream().toList());

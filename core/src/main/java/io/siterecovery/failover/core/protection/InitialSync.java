@@ -30,7 +30,7 @@ final class InitialSync {
         if (untouched && (observed.isInPlace() || observed.any(Replica::isMissing))) {
             return ProtectionPolicy.create(status, observed);
         }
-        CopyProgress progress = CopyProgress.of(observed.volumes());
+        InitialSyncProgress progress = InitialSyncProgress.of(observed.volumes());
         if (isComplete(observed)) {
             return new Enter(
                     progress.shownOn(status, Optional.empty(), observed.now())
@@ -62,9 +62,9 @@ final class InitialSync {
                             + Reports.disconnected(observed)
                             + ". The VM is not affected");
         }
-        Instant since = CopyProgress.unchangedSince(status).orElse(observed.now());
-        return observed.now().isBefore(since.plus(CopyProgress.STALLED))
-                        || !isOver(status, CopyProgress.STALLED, observed)
+        Instant since = InitialSyncProgress.unchangedSince(status).orElse(observed.now());
+        return observed.now().isBefore(since.plus(InitialSyncProgress.STALLED))
+                        || !isOver(status, InitialSyncProgress.STALLED, observed)
                 ? Optional.empty()
                 : Optional.of(
                         ("initial sync has made no progress since %s; check that the nodes of the two"

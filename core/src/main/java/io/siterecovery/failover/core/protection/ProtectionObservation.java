@@ -72,7 +72,7 @@ public record ProtectionObservation(
          *     pod or attachment of it is left
          * @param running its guest runs
          * @param halted the spec keeps the VM off
-         * @param meantToRun the VM is on, or was on until a protection stopped it
+         * @param shouldRun the VM is on, or was on until a protection stopped it
          * @param bypassesDrbd its guest uses a backing PVC directly
          * @param keepsFrontends its guest still uses frontend PVCs that the spec no longer names
          * @param problem KubeVirt's reason why the VM does not start
@@ -84,7 +84,7 @@ public record ProtectionObservation(
                 boolean stopped,
                 boolean running,
                 boolean halted,
-                boolean meantToRun,
+                boolean shouldRun,
                 boolean bypassesDrbd,
                 boolean keepsFrontends,
                 Optional<String> problem,

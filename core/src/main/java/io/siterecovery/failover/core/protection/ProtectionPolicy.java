@@ -75,7 +75,7 @@ public final class ProtectionPolicy {
                     : Unprotection.next(status, observed);
         }
         if (BYPASSED.equals(status.step())) {
-            return Replication.bypassed(status, observed);
+            return ProtectedVmUpkeep.bypassed(status, observed);
         }
         if (status.step() != null) {
             return UNDONE.equals(status.step())
@@ -83,7 +83,9 @@ public final class ProtectionPolicy {
                     : Activation.next(status, observed);
         }
         Optional<ProtectionStep> upkeep =
-                observed.isSwitched() ? Replication.upkeep(status, observed) : Optional.empty();
+                observed.isSwitched()
+                        ? ProtectedVmUpkeep.upkeep(status, observed)
+                        : Optional.empty();
         return upkeep.orElseGet(() -> inPhase(status, observed));
     }
 
@@ -104,7 +106,7 @@ public final class ProtectionPolicy {
             case SYNCING -> InitialSync.syncing(status, observed);
             case READY -> InitialSync.ready(status, observed);
             case ACTIVATING -> InitialSync.confirm(status, observed);
-            case PROTECTED -> Replication.protectedNow(status, observed);
+            case PROTECTED -> ProtectedVmUpkeep.protectedNow(status, observed);
             default -> failed(status, observed);
         };
     }
@@ -132,9 +134,10 @@ public final class ProtectionPolicy {
 
     private static ProtectionStep creating(
             ProtectionRequestStatus status, ProtectionObservation observed) {
-        Optional<Replica> silent = observed.replicas().filter(r -> !r.reachable()).findFirst();
-        if (silent.isPresent()) {
-            return report(status, silent.get().cluster() + " is unreachable", observed);
+        Optional<Replica> notReporting =
+                observed.replicas().filter(r -> !r.reachable()).findFirst();
+        if (notReporting.isPresent()) {
+            return report(status, notReporting.get().cluster() + " is unreachable", observed);
         }
         if (observed.any(Replica::isMissing)) {
             return new CreateVolumes();

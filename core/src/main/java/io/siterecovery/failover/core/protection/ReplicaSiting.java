@@ -52,8 +52,8 @@ public record ReplicaSiting(
                 .toList();
     }
 
-    private static List<String> preferring(List<String> nodes, Predicate<String> wish) {
-        List<String> better = nodes.stream().filter(wish).toList();
+    private static List<String> preferring(List<String> nodes, Predicate<String> desired) {
+        List<String> better = nodes.stream().filter(desired).toList();
         return better.isEmpty() ? nodes : better;
     }
 

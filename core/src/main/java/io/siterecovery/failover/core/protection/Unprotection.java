@@ -99,7 +99,7 @@ final class Unprotection {
         if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
-        return vm.halted() && vm.meantToRun() ? new StartAsBefore() : remove(status, observed);
+        return vm.halted() && vm.shouldRun() ? new StartAsBefore() : remove(status, observed);
     }
 
     private static ProtectionStep release(
@@ -215,7 +215,7 @@ final class Unprotection {
         if (!observed.allHere(Replica::isCutOver)) {
             return new SetCutover(true);
         }
-        if (vm.halted() && vm.meantToRun()) {
+        if (vm.halted() && vm.shouldRun()) {
             return new StartAsBefore();
         }
         return enter(
@@ -247,11 +247,11 @@ final class Unprotection {
                 .filter(replica -> !replica.reachable())
                 .findFirst()
                 .map(
-                        silent ->
+                        notReporting ->
                                 report(
                                         status,
                                         "the VM is no longer protected; waiting for "
-                                                + silent.cluster()
+                                                + notReporting.cluster()
                                                 + ", which still has DRBDVolumes",
                                         observed))
                 .orElseGet(RemoveFinalizer::new);

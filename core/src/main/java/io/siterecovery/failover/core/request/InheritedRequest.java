@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.request;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.model.ApiGroups;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -20,7 +20,7 @@ public final class InheritedRequest {
     static Map<String, String> from(CustomResourceFact original, Map<String, String> marks) {
         Map<String, String> all = new TreeMap<>(marks);
         all.put(ApiGroups.ORDERED_AT, requestedAt(original.meta()).toString());
-        for (String limit : Limits.NAMES) {
+        for (String limit : FailoverTimeouts.NAMES) {
             String value = original.meta().annotations().get(ApiGroups.PREFIX + limit);
             if (value != null) {
                 all.put(ApiGroups.PREFIX + limit, value);

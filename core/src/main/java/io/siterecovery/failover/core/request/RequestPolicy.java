@@ -75,9 +75,9 @@ public final class RequestPolicy {
      *     not exist
      */
     public static Step alias(
-            ObjectRef aliasPlace,
+            ObjectRef aliasRef,
             Optional<CustomResourceFact> alias,
-            ObjectRef twinPlace,
+            ObjectRef twinRef,
             Optional<CustomResourceFact> twin,
             boolean listed) {
         if (!listed) {
@@ -86,9 +86,9 @@ public final class RequestPolicy {
         Optional<String> follows = twin.map(t -> t.meta().annotations().get(ApiGroups.ALIAS_OF));
         if (alias.isEmpty()) {
             return follows.isPresent()
-                            && provenance(twinPlace, twin.get(), "").mayDelete()
+                            && provenance(twinRef, twin.get(), "").mayDelete()
                             && !twin.get().meta().deleting()
-                    ? new Step.DeleteTwin(aliasPlace, twinPlace, twin.get().meta().uid())
+                    ? new Step.DeleteTwin(aliasRef, twinRef, twin.get().meta().uid())
                     : new Step.Nothing();
         }
         CustomResourceFact original = alias.get();
@@ -97,24 +97,23 @@ public final class RequestPolicy {
         }
         if (twin.isEmpty()) {
             return wasFollowed(original)
-                    ? new Step.Delete(
-                            aliasPlace, original.meta().uid(), DeletionReason.ALIAS_DELETED)
-                    : new Step.Create(twinPlace, original.spec(), marks(twinPlace, original));
+                    ? new Step.Delete(aliasRef, original.meta().uid(), DeletionReason.ALIAS_DELETED)
+                    : new Step.Create(twinRef, original.spec(), marks(twinRef, original));
         }
         if (follows.filter(original.meta().uid()::equals).isEmpty()) {
             return refuse(
-                    aliasPlace,
+                    aliasRef,
                     original,
                     new RequestCause.AliasConflict(
-                            twinPlace.kind().plural() + "." + twinPlace.kind().group(),
-                            twinPlace.namespace(),
-                            twinPlace.name()));
+                            twinRef.kind().plural() + "." + twinRef.kind().group(),
+                            twinRef.namespace(),
+                            twinRef.name()));
         }
-        Step step = follow(aliasPlace, original, twinPlace, twin.get());
+        Step step = follow(aliasRef, original, twinRef, twin.get());
         return step instanceof Step.Nothing
-                        && provenance(twinPlace, twin.get(), original.meta().uid())
+                        && provenance(twinRef, twin.get(), original.meta().uid())
                                 == Provenance.UNSEALED
-                ? new Step.Seal(twinPlace, twin.get().meta().uid())
+                ? new Step.Seal(twinRef, twin.get().meta().uid())
                 : step;
     }
 
@@ -129,9 +128,9 @@ public final class RequestPolicy {
      * effect.
      */
     public static Step request(
-            ObjectRef requestPlace,
+            ObjectRef requestRef,
             CustomResourceFact request,
-            ObjectRef operationPlace,
+            ObjectRef operationRef,
             Optional<CustomResourceFact> operation,
             boolean listed) {
         if (!listed) {
@@ -140,45 +139,45 @@ public final class RequestPolicy {
         Optional<CustomResourceFact> ours = operation.filter(o -> madeFrom(request, o));
         boolean runs = ours.filter(o -> !hasEnded(o)).isPresent();
         if (runs && requestsCancel(request) && !ours.get().spec().path("cancel").asBoolean()) {
-            return new Step.Cancel(operationPlace, ours.get().meta().resourceVersion());
+            return new Step.Cancel(operationRef, ours.get().meta().resourceVersion());
         }
         if (runs && !requestsCancel(request) && hasHold(ours.get()) && !hasHold(request)) {
-            return new Step.Release(operationPlace, ours.get().meta().resourceVersion());
+            return new Step.Release(operationRef, ours.get().meta().resourceVersion());
         }
         if (request.meta().deleting()) {
             return hasFinalizer(request) && !runs
-                    ? new Step.RemoveFinalizer(requestPlace, request)
+                    ? new Step.RemoveFinalizer(requestRef, request)
                     : new Step.Nothing();
         }
         if (operation.isEmpty()) {
-            return followed(requestPlace, request, operationPlace);
+            return followed(requestRef, request, operationRef);
         }
         if (ours.isEmpty()) {
             if (hasEnded(request) && hasFinalizer(request)) {
-                return new Step.RemoveFinalizer(requestPlace, request);
+                return new Step.RemoveFinalizer(requestRef, request);
             }
             return hasEnded(operation.get())
-                    ? again(requestPlace, request, operationPlace, operation.get())
-                    : refuse(requestPlace, request, new RequestCause.NameRunning());
+                    ? again(requestRef, request, operationRef, operation.get())
+                    : refuse(requestRef, request, new RequestCause.NameRunning());
         }
         if (hasEnded(request) && !haveOneEnd(request, ours.get())) {
             // The result that the user has read stays. The operation's record is older, was created
             // after the request had ended, or was restored from a backup without its status.
             return runs || !hasFinalizer(request)
                     ? new Step.Nothing()
-                    : new Step.RemoveFinalizer(requestPlace, request);
+                    : new Step.RemoveFinalizer(requestRef, request);
         }
         JsonNode mirrored =
                 MirroredStatus.ofFailover(ours.get().status(), request.meta().generation());
         if (!mirrored.isEmpty() && !mirrored.equals(request.status())) {
-            return new Step.Mirror(requestPlace, request.meta().resourceVersion(), mirrored);
+            return new Step.Mirror(requestRef, request.meta().resourceVersion(), mirrored);
         }
         if (runs == hasFinalizer(request)) {
             return new Step.Nothing();
         }
         return runs
-                ? new Step.AddFinalizer(requestPlace, request)
-                : new Step.RemoveFinalizer(requestPlace, request);
+                ? new Step.AddFinalizer(requestRef, request)
+                : new Step.RemoveFinalizer(requestRef, request);
     }
 
     /**
@@ -193,50 +192,50 @@ public final class RequestPolicy {
 
     /** Decides for a request that has no operation, or has none any more. */
     private static Step followed(
-            ObjectRef requestPlace, CustomResourceFact request, ObjectRef operationPlace) {
+            ObjectRef requestRef, CustomResourceFact request, ObjectRef operationRef) {
         if (hasEnded(request)) {
             return hasFinalizer(request)
-                    ? new Step.RemoveFinalizer(requestPlace, request)
+                    ? new Step.RemoveFinalizer(requestRef, request)
                     : new Step.Nothing();
         }
-        int tooLong = operationPlace.name().length() - Names.SUBDOMAIN_LENGTH;
+        int tooLong = operationRef.name().length() - Names.SUBDOMAIN_LENGTH;
         if (tooLong > 0) {
             return refuse(
-                    requestPlace,
+                    requestRef,
                     request,
-                    new RequestCause.NameTooLong(requestPlace.name().length() - tooLong));
+                    new RequestCause.NameTooLong(requestRef.name().length() - tooLong));
         }
         if (wasFollowed(request)) {
-            return refuse(requestPlace, request, new RequestCause.OperationDeleted());
+            return refuse(requestRef, request, new RequestCause.OperationDeleted());
         }
-        Optional<String> elsewhere = namespaceElsewhere(requestPlace, request);
+        Optional<String> elsewhere = namespaceElsewhere(requestRef, request);
         if (elsewhere.isPresent()) {
             return refuse(
-                    requestPlace,
+                    requestRef,
                     request,
                     new RequestCause.OtherNamespace(
-                            requestPlace.namespace(), elsewhere.get(), operationPlace.namespace()));
+                            requestRef.namespace(), elsewhere.get(), operationRef.namespace()));
         }
         if (isRestored(request)) {
-            return refuse(requestPlace, request, new RequestCause.Restored());
+            return refuse(requestRef, request, new RequestCause.Restored());
         }
         if (!hasFinalizer(request)) {
             // The finalizer is set before the operation is created. Otherwise the user could delete
             // the request in between, and the operation would keep running.
-            return new Step.AddFinalizer(requestPlace, request);
+            return new Step.AddFinalizer(requestRef, request);
         }
         return new Step.Create(
-                operationPlace,
+                operationRef,
                 request.spec(),
                 InheritedRequest.from(
                         request,
                         Map.of(
                                 ApiGroups.ORIGIN,
-                                requestPlace.cluster()
+                                requestRef.cluster()
                                         + "/"
-                                        + requestPlace.namespace()
+                                        + requestRef.namespace()
                                         + "/"
-                                        + requestPlace.name(),
+                                        + requestRef.name(),
                                 ApiGroups.ORIGIN_UID,
                                 request.meta().uid())));
     }
@@ -245,31 +244,30 @@ public final class RequestPolicy {
      * Whether a request was restored from a backup after the control plane had accepted the
      * original: the uid in the annotation is the original's.
      */
-    public static boolean isRestored(CustomResourceFact order) {
-        String original = order.meta().annotations().get(ApiGroups.TAKEN_ON);
-        return original != null && !original.equals(order.meta().uid());
+    public static boolean isRestored(CustomResourceFact request) {
+        String original = request.meta().annotations().get(ApiGroups.TAKEN_ON);
+        return original != null && !original.equals(request.meta().uid());
     }
 
     /**
      * The other namespace that a request names, if any. Users may fail over only groups of the
      * namespace in which they can create Failovers.
      */
-    private static Optional<String> namespaceElsewhere(
-            ObjectRef place, CustomResourceFact request) {
+    private static Optional<String> namespaceElsewhere(ObjectRef ref, CustomResourceFact request) {
         return Optional.of(request.spec().path("protectionGroupNamespace").asText(""))
-                .filter(named -> !named.isEmpty() && !named.equals(place.namespace()));
+                .filter(named -> !named.isEmpty() && !named.equals(ref.namespace()));
     }
 
-    private static Map<String, String> marks(ObjectRef twinPlace, CustomResourceFact alias) {
+    private static Map<String, String> marks(ObjectRef twinRef, CustomResourceFact alias) {
         Map<String, String> marks =
                 Map.of(
                         ApiGroups.ALIAS_OF,
                         alias.meta().uid(),
                         ApiGroups.SEAL,
-                        Provenance.pendingSeal(twinPlace.namespace(), twinPlace.name()),
+                        Provenance.pendingSeal(twinRef.namespace(), twinRef.name()),
                         FOLLOWS_GENERATION,
                         Long.toString(alias.meta().generation()));
-        return twinPlace.kind().equals(ResourceKind.FAILOVER)
+        return twinRef.kind().equals(ResourceKind.FAILOVER)
                 ? InheritedRequest.from(alias, marks)
                 : marks;
     }
@@ -311,31 +309,31 @@ public final class RequestPolicy {
 
     /** A name cannot be reused once its Failover has run. After a refusal it can. */
     private static Step again(
-            ObjectRef requestPlace,
+            ObjectRef requestRef,
             CustomResourceFact request,
-            ObjectRef operationPlace,
+            ObjectRef operationRef,
             CustomResourceFact earlier) {
         if (!earlier.meta().annotations().containsKey(ApiGroups.ORIGIN_UID)) {
-            return refuse(requestPlace, request, new RequestCause.NameTakenOnQuorumCluster());
+            return refuse(requestRef, request, new RequestCause.NameTakenOnQuorumCluster());
         }
         return hasRun(earlier)
                 ? refuse(
-                        requestPlace,
+                        requestRef,
                         request,
-                        new RequestCause.NameAlreadyRun(requestPlace.name(), Optional.empty()))
+                        new RequestCause.NameAlreadyRun(requestRef.name(), Optional.empty()))
                 : new Step.Delete(
-                        operationPlace, earlier.meta().uid(), DeletionReason.FAILOVER_RETRIED);
+                        operationRef, earlier.meta().uid(), DeletionReason.FAILOVER_RETRIED);
     }
 
     private static Step follow(
-            ObjectRef aliasPlace,
+            ObjectRef aliasRef,
             CustomResourceFact alias,
-            ObjectRef twinPlace,
+            ObjectRef twinRef,
             CustomResourceFact twin) {
         String generation = Long.toString(alias.meta().generation());
         if (!generation.equals(twin.meta().annotations().get(FOLLOWS_GENERATION))) {
             return new Step.UpdateSpec(
-                    twinPlace,
+                    twinRef,
                     twin.meta().resourceVersion(),
                     alias.spec(),
                     alias.meta().generation());
@@ -343,20 +341,20 @@ public final class RequestPolicy {
         JsonNode mirrored = MirroredStatus.ofTwin(twin.status(), alias.meta().generation());
         return mirrored.isEmpty() || mirrored.equals(alias.status())
                 ? new Step.Nothing()
-                : new Step.Mirror(aliasPlace, alias.meta().resourceVersion(), mirrored);
+                : new Step.Mirror(aliasRef, alias.meta().resourceVersion(), mirrored);
     }
 
     private static boolean wasFollowed(CustomResourceFact original) {
         return original.status().hasNonNull("observedGeneration");
     }
 
-    private static Step refuse(ObjectRef place, CustomResourceFact original, RequestCause cause) {
+    private static Step refuse(ObjectRef ref, CustomResourceFact original, RequestCause cause) {
         Message message = Message.of(cause);
         String text = message.text();
         boolean reported =
                 text.equals(original.status().path("message").asText())
                         || MirroredStatus.hasConditionMessage(original.status(), text);
-        return reported ? new Step.Nothing() : new Step.Refuse(place, message.reason(), text);
+        return reported ? new Step.Nothing() : new Step.Refuse(ref, message.reason(), text);
     }
 
     private RequestPolicy() {}

@@ -44,11 +44,11 @@ public final class Requester {
      * @param observed returns objects as they were last observed
      */
     public static Optional<String> of(
-            ObjectRef place,
+            ObjectRef ref,
             CustomResourceFact failover,
             Function<String, Optional<Trust>> vouches,
             Function<ObjectRef, Optional<CustomResourceFact>> observed) {
-        ObjectRef at = place;
+        ObjectRef at = ref;
         CustomResourceFact object = failover;
         for (int copy = 0; copy < MAX_COPIES; copy++) {
             Optional<Trust> vouch = vouches.apply(at.cluster());

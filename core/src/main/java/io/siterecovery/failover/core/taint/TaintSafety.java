@@ -103,7 +103,7 @@ public final class TaintSafety {
      * Other groups that have VMs on the given nodes, or about to be scheduled there.
      *
      * @param found all VMs of the site that run or start
-     * @param underWay groups of this deployment that are failing over to the site
+     * @param inProgress groups of this deployment that are failing over to the site
      * @param carried whether the given nodes have disks of a group of this deployment
      */
     public static AffectedGroups affectedGroups(
@@ -111,7 +111,7 @@ public final class TaintSafety {
             GroupId group,
             Set<String> nodes,
             List<Instance> found,
-            Set<GroupId> underWay,
+            Set<GroupId> inProgress,
             Predicate<GroupId> carried) {
         Set<GroupId> groups = new HashSet<>();
         Set<String> others = new HashSet<>();
@@ -134,13 +134,13 @@ public final class TaintSafety {
                     .filter(id -> instance.node().isPresent() || carried.test(id))
                     .ifPresent(groups::add);
         }
-        underWay.stream().filter(carried).forEach(groups::add);
+        inProgress.stream().filter(carried).forEach(groups::add);
         groups.remove(group);
         return new AffectedGroups(groups, others.size());
     }
 
     /** Whether the taints may be removed now: the stored plan names every affected group. */
-    public static boolean mayRemove(AffectedGroups whom, TaintRemovalPlan stored) {
+    public static boolean mayRemove(AffectedGroups whom, TaintRemovalRecord stored) {
         return whom.without(stored.overridden()).isEmpty();
     }
 
@@ -148,8 +148,8 @@ public final class TaintSafety {
      * The plan to store next. It adds taints that were caused by disks of other groups, the groups
      * that {@code force} overrides, and the reason for waiting.
      */
-    public static TaintRemovalPlan next(
-            TaintRemovalPlan stored,
+    public static TaintRemovalRecord next(
+            TaintRemovalRecord stored,
             Taints taints,
             Replication replication,
             ClusterId site,
@@ -166,7 +166,7 @@ public final class TaintSafety {
             despite.addAll(whom.named());
         }
         AffectedGroups waited = whom.without(despite);
-        return new TaintRemovalPlan(
+        return new TaintRemovalRecord(
                 stored.until(),
                 List.copyOf(removed),
                 List.copyOf(despite),
@@ -188,7 +188,7 @@ public final class TaintSafety {
      * Whether to query the API server for affected groups now: before each removal, and again once
      * a result that forbids the removal is {@link #RECHECK_INTERVAL} old.
      */
-    public static boolean shouldCheck(Taints taints, TaintRemovalPlan stored, Instant now) {
+    public static boolean shouldCheck(Taints taints, TaintRemovalRecord stored, Instant now) {
         return taints.check()
                 .map(
                         asked ->

@@ -26,20 +26,20 @@ public record Taints(List<NodeTaint> blocking, Optional<Check> check, boolean ca
         blocking = List.copyOf(blocking);
     }
 
-    public static Taints observed(List<NodeTaint> inTheWay) {
-        return observed(inTheWay, false);
+    public static Taints observed(List<NodeTaint> blocking) {
+        return observed(blocking, false);
     }
 
-    public static Taints observed(List<NodeTaint> inTheWay, boolean causeGone) {
-        return inTheWay.isEmpty() ? NONE : new Taints(inTheWay, Optional.empty(), causeGone);
+    public static Taints observed(List<NodeTaint> blocking, boolean causeGone) {
+        return blocking.isEmpty() ? NONE : new Taints(blocking, Optional.empty(), causeGone);
     }
 
     public boolean isEmpty() {
         return blocking.isEmpty();
     }
 
-    public Taints withCheck(Optional<Check> answer) {
-        return new Taints(blocking, answer, causeGone);
+    public Taints withCheck(Optional<Check> result) {
+        return new Taints(blocking, result, causeGone);
     }
 
     public String described() {

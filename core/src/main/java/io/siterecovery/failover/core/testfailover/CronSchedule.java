@@ -46,15 +46,15 @@ public record CronSchedule(
 
         private final String words;
         private final int least;
-        private final int most;
+        private final int max;
 
         @SuppressWarnings("ImmutableEnumChecker") // It is List.of.
         private final List<String> names;
 
-        Field(String words, int least, int most, String... names) {
+        Field(String words, int least, int max, String... names) {
             this.words = words;
             this.least = least;
-            this.most = most;
+            this.max = max;
             this.names = List.of(names);
         }
 
@@ -76,7 +76,7 @@ public record CronSchedule(
             boolean any = stepped[0].equals("*");
             int from = any ? least : number(range[0], part);
             boolean open = any || (range.length == 1 && stepped.length == 2);
-            int to = open ? most : number(range[range.length - 1], part);
+            int to = open ? max : number(range[range.length - 1], part);
             int step = stepped.length == 1 ? 1 : count(stepped[1], part);
             if (from > to || step == 0) {
                 throw wrong(part);
@@ -91,7 +91,7 @@ public record CronSchedule(
         private int number(String text, String part) {
             int named = names.indexOf(text.toUpperCase(Locale.ROOT));
             int number = named < 0 ? count(text, part) : named + least;
-            if (number < least || number > most) {
+            if (number < least || number > max) {
                 throw wrong(part);
             }
             return number;
@@ -107,7 +107,7 @@ public record CronSchedule(
         private IllegalArgumentException wrong(String part) {
             return new IllegalArgumentException(
                     "cron: \"%s\" is not a valid %s; use %d to %d, a list (1,2), a range (1-5) or a step (*/2)"
-                            .formatted(part, words, least, most));
+                            .formatted(part, words, least, max));
         }
     }
 

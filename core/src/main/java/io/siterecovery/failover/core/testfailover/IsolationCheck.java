@@ -91,17 +91,18 @@ public final class IsolationCheck {
      */
     public static Isolation measured(JsonNode job, JsonNode pod, @Nullable Isolation before) {
         JsonNode ended = pod.at("/status/containerStatuses/0/state/terminated");
-        String said = ProbeJob.output(pod);
-        String last = said.isEmpty() && before != null ? before.message() : said;
+        String output = ProbeJob.output(pod);
+        String last = output.isEmpty() && before != null ? before.message() : output;
         String reason = last == null || last.isEmpty() ? null : last;
         return switch (ProbeJob.state(job)) {
             case SUCCEEDED ->
-                    new Isolation(ISOLATED, ended.path("message").asText().isBlank() ? null : said);
+                    new Isolation(
+                            ISOLATED, ended.path("message").asText().isBlank() ? null : output);
             case FAILED ->
                     ended.path("exitCode").asInt() == REACHED
                             ? new Isolation(
                                     NOT_ISOLATED,
-                                    said
+                                    output
                                             + ", so the network plugin does not enforce NetworkPolicies or a cluster-wide rule overrides them")
                             : new Isolation(
                                     UNKNOWN,
@@ -145,11 +146,11 @@ public final class IsolationCheck {
 
     /** The measurement alone, for a role of an earlier release. */
     public static Isolation withoutPolicies(Isolation measured) {
-        String note =
+        String caveat =
                 "other NetworkPolicies were not checked, because the control plane is not allowed to list them (apply the current rbac-workload.yaml)";
         return new Isolation(
                 measured.state(),
-                measured.message() == null ? note : measured.message() + "; " + note);
+                measured.message() == null ? caveat : measured.message() + "; " + caveat);
     }
 
     private static boolean allowsEgress(JsonNode policy) {
@@ -180,20 +181,20 @@ public final class IsolationCheck {
     /** The next status. A test that ends here is inconclusive. */
     public static TestFailoverStatus next(
             TestFailoverStatus status, Isolation result, TestIsolation settings, Instant now) {
-        TestFailoverStatus noted =
+        TestFailoverStatus recorded =
                 status.with(TestFailoverStatusReportBuilder.builder().isolation(result).build());
         if (result.state().equals(CHECKING)) {
-            return noted;
+            return recorded;
         }
         if (isIsolated(result) || !settings.enforces()) {
-            return noted.in(TestFailoverPolicy.MACHINES, "starting the test VMs");
+            return recorded.in(TestFailoverPolicy.MACHINES, "starting the test VMs");
         }
         String remedy =
                 result.state().equals(UNKNOWN)
                         ? "Allow this Job to run. If its image cannot be pulled, set spec.testIsolation.image in the ProtectionZone to another image that includes bash"
                         : "Fix this, or accept the risk by setting spec.testIsolation.policy: Warn in the ProtectionZone";
         return TestFailoverPolicy.notBegun(
-                noted, "no VM was started: %s. %s".formatted(finding(result), remedy), now);
+                recorded, "no VM was started: %s. %s".formatted(finding(result), remedy), now);
     }
 
     /** The isolation caveat for a test's result; empty if isolation is complete. */

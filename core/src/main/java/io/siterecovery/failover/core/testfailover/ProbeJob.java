@@ -164,8 +164,8 @@ public final class ProbeJob {
     }
 
     /** Whether a failed probe may never have reached its VM. */
-    public static boolean mayBeUnreachable(Probe probe, String said) {
-        return probe.exec() != null || said.endsWith("no answer");
+    public static boolean mayBeUnreachable(Probe probe, String output) {
+        return probe.exec() != null || output.endsWith("no answer");
     }
 
     /** The fault of a probe that names none of the group's VMs. */

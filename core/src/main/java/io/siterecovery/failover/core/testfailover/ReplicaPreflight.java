@@ -45,15 +45,15 @@ public final class ReplicaPreflight {
     /**
      * The class for snapshots of a driver.
      *
-     * @param wished name of the preferred class; if it does not fit, the cluster's default for the
+     * @param desired name of the preferred class; if it does not fit, the cluster's default for the
      *     driver is used
      */
     public static Optional<SnapshotClass> choose(
-            List<SnapshotClass> classes, String driver, @Nullable String wished) {
+            List<SnapshotClass> classes, String driver, @Nullable String desired) {
         return classes.stream()
                 .filter(c -> c.driver().equals(driver) && c.deletes())
                 .min(
-                        Comparator.comparing((SnapshotClass c) -> !c.name().equals(wished))
+                        Comparator.comparing((SnapshotClass c) -> !c.name().equals(desired))
                                 .thenComparing(c -> !c.isDefault())
                                 .thenComparing(SnapshotClass::name));
     }

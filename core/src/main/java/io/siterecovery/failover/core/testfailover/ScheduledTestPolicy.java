@@ -54,20 +54,20 @@ public final class ScheduledTestPolicy {
      */
     public static Step next(
             GroupId group,
-            TestSchedule wished,
+            TestSchedule desired,
             CronSchedule times,
             Instant since,
             Set<String> ended,
             List<ScheduledTest> made,
             Instant now) {
-        return next(wished, times, since, at -> ended.contains(name(group, at)), made, now);
+        return next(desired, times, since, at -> ended.contains(name(group, at)), made, now);
     }
 
     /**
      * @param hasRun whether the test of a scheduled time has run, even if its object is gone
      */
     public static Step next(
-            TestSchedule wished,
+            TestSchedule desired,
             CronSchedule times,
             Instant since,
             Predicate<Instant> hasRun,
@@ -76,14 +76,14 @@ public final class ScheduledTestPolicy {
         Optional<Instant> due =
                 times.latest(now)
                         .filter(since::isBefore)
-                        .filter(at -> now.isBefore(at.plus(window(wished))))
+                        .filter(at -> now.isBefore(at.plus(window(desired))))
                         .filter(hasRun.negate())
                         .filter(at -> made.stream().noneMatch(one -> one.due().equals(at)));
         List<String> surplus =
                 made.stream()
                         .filter(ScheduledTest::over)
                         .sorted(Comparator.comparing(ScheduledTest::due).reversed())
-                        .skip(Objects.requireNonNullElse(wished.keep(), DEFAULT_KEEP))
+                        .skip(Objects.requireNonNullElse(desired.keep(), DEFAULT_KEEP))
                         .map(ScheduledTest::name)
                         .toList();
         Instant latest = now.plus(MAX_REST);
@@ -108,26 +108,26 @@ public final class ScheduledTestPolicy {
      *
      * @throws IllegalArgumentException with a user-facing message
      */
-    public static CronSchedule times(TestSchedule wished) {
-        if (window(wished).compareTo(MIN_WINDOW) < 0) {
+    public static CronSchedule times(TestSchedule desired) {
+        if (window(desired).compareTo(MIN_WINDOW) < 0) {
             throw new IllegalArgumentException(
                     "window: %s is too short for a test to start; the minimum is 1m"
-                            .formatted(wished.window()));
+                            .formatted(desired.window()));
         }
-        return CronSchedule.parse(wished.cron(), wished.timeZone());
+        return CronSchedule.parse(desired.cron(), desired.timeZone());
     }
 
     /** How long after its scheduled time a test may begin. */
-    public static Duration window(TestSchedule wished) {
-        return wished.window() == null ? DEFAULT_WINDOW : RetentionTime.parse(wished.window());
+    public static Duration window(TestSchedule desired) {
+        return desired.window() == null ? DEFAULT_WINDOW : RetentionTime.parse(desired.window());
     }
 
     /**
      * The last scheduled time for which a result must exist by now: its window has ended, and so
      * has the time that a test may take.
      */
-    public static Optional<Instant> lastDue(TestSchedule wished, CronSchedule times, Instant now) {
-        return times.latest(now.minus(window(wished)).minus(TestFailoverPolicy.MAX_DURATION));
+    public static Optional<Instant> lastDue(TestSchedule desired, CronSchedule times, Instant now) {
+        return times.latest(now.minus(window(desired)).minus(TestFailoverPolicy.MAX_DURATION));
     }
 
     private ScheduledTestPolicy() {}

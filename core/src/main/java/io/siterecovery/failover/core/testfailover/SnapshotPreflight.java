@@ -104,7 +104,7 @@ public final class SnapshotPreflight {
             Set<String> site,
             String namespace,
             Linstor linstor,
-            CopySpace space) {
+            CloneSpace space) {
         Map<String, String> nodes = new HashMap<>();
         List<String> refusals = new ArrayList<>();
         for (Wanted disk : disks) {

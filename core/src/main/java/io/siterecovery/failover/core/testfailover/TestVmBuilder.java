@@ -63,9 +63,9 @@ public final class TestVmBuilder {
         spec.remove("running");
         spec.put("runStrategy", "Always");
         ObjectNode template = spec.withObject("/template");
-        if (template.at("/metadata/annotations") instanceof ObjectNode notes) {
-            notes.retain(
-                    notes.properties().stream()
+        if (template.at("/metadata/annotations") instanceof ObjectNode annotations) {
+            annotations.retain(
+                    annotations.properties().stream()
                             .map(Map.Entry::getKey)
                             .filter(key -> HARMLESS.stream().anyMatch(key::startsWith))
                             .toList());

@@ -72,13 +72,13 @@ class DefinitionPolicyTest extends DefinitionScene {
 
     @Test
     void drift_is_only_reported_with_drift_policy_report() throws Exception {
-        assertThat(told(reporting, ResourceKind.VIRTUAL_MACHINE, VM, drifted("copy-of", "u1")))
+        assertThat(reported(reporting, ResourceKind.VIRTUAL_MACHINE, VM, drifted("copy-of", "u1")))
                 .isInstanceOf(SyncProblem.Drifted.class);
     }
 
     @Test
-    void what_is_not_ours_is_a_conflict_until_somebody_gives_it_to_us() throws Exception {
-        assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("backup", "daily")))
+    void a_foreign_object_is_a_conflict_until_it_is_adopted() throws Exception {
+        assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("backup", "daily")))
                 .isInstanceOf(SyncProblem.Conflict.class);
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("adopt", "true")))
                 .isInstanceOf(Step.Update.class);
@@ -89,13 +89,14 @@ class DefinitionPolicyTest extends DefinitionScene {
         String disk = "volumes: [{name: root, persistentVolumeClaim: {claimName: d}}]";
         String vm = VM.replace("{domain:", "{" + disk + ", domain:");
         ObjectNode theirs = drifted("backup", "daily");
-        assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, vm, theirs).prevents()).isTrue();
+        assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, vm, theirs).prevents()).isTrue();
         theirs.withObject("/spec/template/spec")
                 .putArray("volumes")
                 .addObject()
                 .putObject("dataVolume")
                 .put("name", "d");
-        assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, vm, theirs).prevents()).isFalse();
+        assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, vm, theirs).prevents())
+                .isFalse();
     }
 
     @Test
@@ -167,12 +168,12 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void an_original_that_was_changed_as_well_is_left_until_somebody_decides() throws Exception {
+    void an_original_that_was_also_changed_is_kept_until_a_user_decides() throws Exception {
         ObjectNode original = drifted("backup", "daily");
         original.withObject("/metadata").put("uid", "u9");
         ObjectNode copy = (ObjectNode) yaml(VM);
-        ObjectNode notes = copy.withObject("/metadata/annotations");
-        notes.put(ApiGroups.COPY_OF, "u9").put(ApiGroups.COPIED_SPEC, "of something else");
+        ObjectNode annotations = copy.withObject("/metadata/annotations");
+        annotations.put(ApiGroups.COPY_OF, "u9").put(ApiGroups.COPIED_SPEC, "of something else");
         assertThat(returned(copy, original))
                 .isInstanceOfSatisfying(
                         Step.Report.class,
@@ -187,7 +188,7 @@ class DefinitionPolicyTest extends DefinitionScene {
         decided.withObject("/metadata/annotations").put(ApiGroups.ADOPT, "true");
         assertThat(returned(copy, decided)).isInstanceOf(Step.Update.class);
 
-        notes.put(
+        annotations.put(
                 ApiGroups.COPIED_SPEC,
                 DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, original));
         assertThat(returned(copy, original))
@@ -201,7 +202,8 @@ class DefinitionPolicyTest extends DefinitionScene {
                                                         .createObjectNode()
                                                         .put(
                                                                 ApiGroups.CARRIED_SPEC,
-                                                                notes.path(ApiGroups.COPIED_SPEC)
+                                                                annotations
+                                                                        .path(ApiGroups.COPIED_SPEC)
                                                                         .asText())));
     }
 
@@ -230,7 +232,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOf(Step.Superseded.class);
         later.withObject("/metadata/annotations")
                 .put("siterecovery.trilio.io/claim", "prod/shop.other/1/1");
-        assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, later))
+        assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, VM, later))
                 .isInstanceOfSatisfying(
                         SyncProblem.Conflict.class,
                         conflict -> assertThat(conflict.prevents()).isTrue());
@@ -240,22 +242,22 @@ class DefinitionPolicyTest extends DefinitionScene {
     void mutations_by_the_cluster_are_recorded_and_reported() throws Exception {
         ObjectNode found = drifted("copy-of", "u1");
         found.withObject("/spec/template/spec/nodeSelector").put("site", "b");
-        Step.Update note = (Step.Update) asMade(found);
-        assertThat(note.patch().properties()).as("nothing else is written").hasSize(1);
-        JsonNode changes = note.patch().at("/metadata/annotations").path(ApiGroups.SITE_CHANGES);
+        Step.Update update = (Step.Update) asMade(found);
+        assertThat(update.patch().properties()).as("nothing else is written").hasSize(1);
+        JsonNode changes = update.patch().at("/metadata/annotations").path(ApiGroups.SITE_CHANGES);
         assertThat(changes.asText()).contains("\"nodeSelector\":{\"site\":\"b\"}");
-        note.patch()
+        update.patch()
                 .at("/metadata/annotations")
                 .properties()
                 .forEach(
-                        noted ->
+                        recorded ->
                                 found.withObject("/metadata/annotations")
-                                        .set(noted.getKey(), noted.getValue()));
+                                        .set(recorded.getKey(), recorded.getValue()));
         assertThat(asMade(found))
                 .isInstanceOfSatisfying(
                         Step.Report.class,
                         tell -> assertThat(tell.finding()).isInstanceOf(SyncProblem.Adapted.class));
-        assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, found))
+        assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, VM, found))
                 .as("also after a restart")
                 .isInstanceOf(SyncProblem.Adapted.class);
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM.replace("4Gi", "8Gi"), found))
@@ -344,7 +346,7 @@ class DefinitionPolicyTest extends DefinitionScene {
 
     @Test
     void resources_that_cannot_be_synced_are_reported_by_name() throws Exception {
-        assertThat(SyncResult.described(told(mending, ResourceKind.SECRET, null, null)))
+        assertThat(SyncResult.described(reported(mending, ResourceKind.SECRET, null, null)))
                 .isEqualTo("Secret web does not exist on here");
         DefinitionPair secret = pair(ResourceKind.SECRET);
         DefinitionPair optional =
@@ -354,18 +356,22 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOf(Step.Nothing.class);
         String token =
                 "{metadata: {name: t, namespace: shop}, type: kubernetes.io/service-account-token}";
-        assertThat(SyncResult.described(told(mending, ResourceKind.SECRET, token, null)))
+        assertThat(SyncResult.described(reported(mending, ResourceKind.SECRET, token, null)))
                 .isEqualTo(
                         "Secret web is not synced: it contains a token that is valid only on its own cluster");
         String gold = "{metadata: {name: web}, value: 1000}";
-        SyncProblem priority = told(mending, ResourceKind.PRIORITY_CLASS, gold, null);
+        SyncProblem priority = reported(mending, ResourceKind.PRIORITY_CLASS, gold, null);
         assertThat(priority.prevents()).isTrue();
         assertThat(SyncResult.described(priority)).startsWith("PriorityClass web is not synced");
         assertThat(step(mending, ResourceKind.PRIORITY_CLASS, gold, yaml(gold)))
                 .isInstanceOf(Step.Nothing.class);
         assertThat(
                         SyncResult.described(
-                                told(mending, ResourceKind.SECRET, null, drifted("copy-of", "u"))))
+                                reported(
+                                        mending,
+                                        ResourceKind.SECRET,
+                                        null,
+                                        drifted("copy-of", "u"))))
                 .isEqualTo("Secret web was deleted on here; the copy on there is kept");
     }
 

@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 /** A definition at the active site, and the object at the other site. */
 abstract class DefinitionScene {
 
-    static final Direction WAY = new Direction(new ClusterId("here"), new ClusterId("there"));
+    static final Direction DIRECTION = new Direction(new ClusterId("here"), new ClusterId("there"));
     static final FencingToken CLAIM = new FencingToken("prod", "shop.web", 4, 2);
 
     final DefinitionPolicy mending =
-            new DefinitionPolicy(WAY, CLAIM, true, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
+            new DefinitionPolicy(
+                    DIRECTION, CLAIM, true, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
     final DefinitionPolicy reporting =
-            new DefinitionPolicy(WAY, CLAIM, false, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
+            new DefinitionPolicy(
+                    DIRECTION, CLAIM, false, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
 
     /** The copy that the control plane created from an object with the uid u1. */
     static ObjectNode copy(String text) throws JsonProcessingException {
@@ -39,7 +41,7 @@ abstract class DefinitionScene {
         return copy;
     }
 
-    static SyncProblem told(
+    static SyncProblem reported(
             DefinitionPolicy policy,
             ResourceKind kind,
             @Nullable String source,

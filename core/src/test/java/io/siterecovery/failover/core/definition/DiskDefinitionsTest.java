@@ -46,7 +46,7 @@ class DiskDefinitionsTest extends DefinitionScene {
         ObjectNode other =
                 (ObjectNode) yaml(VOLUME.replace("volumeHandle: pvc-1", "volumeHandle: x"));
         other.withObject("/metadata/annotations").put("siterecovery.trilio.io/copy-of", "u1");
-        SyncProblem finding = told(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, other);
+        SyncProblem finding = reported(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, other);
         assertThat(finding).isInstanceOf(SyncProblem.Conflict.class);
         assertThat(finding.prevents()).isTrue();
     }
@@ -55,7 +55,7 @@ class DiskDefinitionsTest extends DefinitionScene {
     void a_storage_class_has_its_name_of_the_other_site() throws Exception {
         DefinitionPolicy policy =
                 new DefinitionPolicy(
-                        WAY,
+                        DIRECTION,
                         CLAIM,
                         true,
                         new Adaptation(Map.of("a", "b"), Map.of()),
@@ -79,16 +79,16 @@ class DiskDefinitionsTest extends DefinitionScene {
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, found))
                 .isInstanceOfSatisfying(
                         Step.Update.class,
-                        mend -> {
-                            assertThat(mend.late()).isTrue();
-                            assertThat(mend.patch())
+                        repair -> {
+                            assertThat(repair.late()).isTrue();
+                            assertThat(repair.patch())
                                     .hasToString(
                                             "{\"metadata\":{\"resourceVersion\":\"9\"},"
                                                     + "\"spec\":{\"claimRef\":{\"uid\":null,"
                                                     + "\"resourceVersion\":null}}}");
                         });
         found.withObject("/metadata/annotations").removeAll();
-        assertThat(told(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, found).prevents())
+        assertThat(reported(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, found).prevents())
                 .as("a stranger's")
                 .isTrue();
     }
@@ -96,7 +96,8 @@ class DiskDefinitionsTest extends DefinitionScene {
     @Test
     void a_pvc_is_not_synced_until_it_is_bound() throws Exception {
         String unbound = CLAIM_OF_A_DISK.replace("volumeName: v", "volumeName: ''");
-        SyncProblem finding = told(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, unbound, null);
+        SyncProblem finding =
+                reported(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, unbound, null);
         assertThat(SyncResult.described(finding))
                 .endsWith("is not synced until it is bound on here");
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, null))
@@ -114,7 +115,7 @@ class DiskDefinitionsTest extends DefinitionScene {
                 .isInstanceOfSatisfying(
                         Step.Recreate.class,
                         remake -> assertThat(remake.resourceVersion()).isEqualTo("9"));
-        assertThat(told(reporting, kind, grown, found)).isInstanceOf(SyncProblem.Drifted.class);
+        assertThat(reported(reporting, kind, grown, found)).isInstanceOf(SyncProblem.Drifted.class);
 
         found.withObject("/status").put("phase", "Lost");
         assertThat(step(mending, kind, CLAIM_OF_A_DISK, found)).isInstanceOf(Step.Recreate.class);
@@ -185,8 +186,8 @@ class DiskDefinitionsTest extends DefinitionScene {
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, found))
                 .isInstanceOfSatisfying(
                         Step.Update.class,
-                        mend ->
-                                assertThat(mend.patch().at("/spec"))
+                        repair ->
+                                assertThat(repair.patch().at("/spec"))
                                         .hasToString("{\"volumeName\":\"v\"}"));
         found.withObject("/metadata/annotations").removeAll();
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, found))
@@ -227,9 +228,12 @@ class DiskDefinitionsTest extends DefinitionScene {
                                 assertThat(step)
                                         .isInstanceOfSatisfying(
                                                 Step.Report.class,
-                                                told -> {
-                                                    assertThat(told.finding().prevents()).isTrue();
-                                                    assertThat(SyncResult.described(told.finding()))
+                                                reported -> {
+                                                    assertThat(reported.finding().prevents())
+                                                            .isTrue();
+                                                    assertThat(
+                                                                    SyncResult.described(
+                                                                            reported.finding()))
                                                             .contains(
                                                                     "Delete it, or remove its label on that cluster: kubectl label pvc",
                                                                     why);
@@ -244,7 +248,7 @@ class DiskDefinitionsTest extends DefinitionScene {
         source.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
         assertThat(
                         SyncResult.described(
-                                told(
+                                reported(
                                         mending,
                                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                         source.toString(),

@@ -42,13 +42,14 @@ class HeldBackEditsTest extends DefinitionScene {
     void an_edit_that_fits_no_node_blocks_only_planned_failovers() throws Exception {
         Step.Defer step =
                 (Step.Defer) edit(copy(VM.formatted("a")), new NoMatchingNode(true, false));
-        SyncResult result = new SyncResult(Optional.of(WAY.to()), true, 1, List.of(step.finding()));
+        SyncResult result =
+                new SyncResult(Optional.of(DIRECTION.to()), true, 1, List.of(step.finding()));
 
-        assertThat(result.preventing(WAY.to()))
+        assertThat(result.preventing(DIRECTION.to()))
                 .singleElement()
                 .asString()
                 .contains("web keeps its previous definition", "requires zone=b", "Undo the edit");
-        assertThat(result.unusableAt(WAY.to())).isEmpty();
+        assertThat(result.unusableAt(DIRECTION.to())).isEmpty();
     }
 
     @Test

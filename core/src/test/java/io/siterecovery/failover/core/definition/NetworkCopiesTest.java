@@ -106,7 +106,7 @@ class NetworkCopiesTest extends DefinitionScene {
                 "labels: {implementation: kube-vip}, annotations: {kube-vip.io/loadbalancerIPs: ADDRESS, kube-vip.io/vipHost: node-ADDRESS}",
                 "annotations: {example.com/vip: ADDRESS}, managedFields: [{manager: lb, subresource: status}, {manager: lb, fieldsV1: {'f:metadata': {'f:annotations': {'f:example.com/vip': {}}}, 'f:spec': {'f:loadBalancerIP': {}}}}]"
             })
-    void what_a_controller_assigned_stays_at_its_site(String metadata)
+    void fields_that_a_controller_assigned_stay_at_their_site(String metadata)
             throws JsonProcessingException {
         String service =
                 "{metadata: {name: web, namespace: shop, uid: u1, %s}, spec: {type: LoadBalancer, loadBalancerIP: ADDRESS}}"
@@ -171,7 +171,7 @@ class NetworkCopiesTest extends DefinitionScene {
                         .orElseThrow();
 
         assertThat(
-                        told(
+                        reported(
                                         policy(TO_DR, Map.of()),
                                         route,
                                         "{metadata: {name: web}, spec: %s}".formatted(spec),
@@ -188,7 +188,7 @@ class NetworkCopiesTest extends DefinitionScene {
 
     private static DefinitionPolicy policy(NetworkMap map, Map<String, String> addresses) {
         return new DefinitionPolicy(
-                WAY,
+                DIRECTION,
                 CLAIM,
                 true,
                 Adaptation.NONE,

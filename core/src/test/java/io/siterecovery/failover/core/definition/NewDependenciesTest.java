@@ -48,7 +48,7 @@ class NewDependenciesTest extends DefinitionScene {
     void an_unprovisioned_pvc_is_omitted_unless_it_replaces_a_disk() throws Exception {
         DefinitionPolicy policy =
                 new DefinitionPolicy(
-                        WAY,
+                        DIRECTION,
                         CLAIM,
                         true,
                         new Adaptation(

@@ -108,7 +108,7 @@ class OverwriteTest extends DefinitionScene {
         }
 
         Step decide(ObjectNode active, ObjectNode standby, StandbyEdits observed) {
-            return new DefinitionPolicy(WAY, CLAIM, true, Adaptation.NONE, observed)
+            return new DefinitionPolicy(DIRECTION, CLAIM, true, Adaptation.NONE, observed)
                     .step(pair(kind), Optional.of(active), Optional.of(standby), Optional.empty());
         }
 
@@ -148,7 +148,7 @@ class OverwriteTest extends DefinitionScene {
         }
 
         @Test
-        void what_kubevirt_writes_into_the_original_is_no_edit() {
+        void fields_that_kubevirt_writes_into_the_original_are_not_an_edit() {
             edit(dr, "first");
             sync(dr, home);
             home.withObject("/spec/template/spec/domain/firmware").put("serial", "1");

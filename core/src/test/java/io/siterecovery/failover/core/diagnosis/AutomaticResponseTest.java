@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static io.siterecovery.failover.core.Fixtures.with;
@@ -41,25 +41,27 @@ class AutomaticResponseTest {
     private boolean unproven;
 
     @Test
-    void orders_once_for_each_time_the_group_is_held() {
-        Result.StartFailover order = (Result.StartFailover) judge();
-        assertThat(order.name()).isEqualTo("auto-" + GROUP.ownershipName() + "-1");
-        assertThat(order.target()).isEqualTo(TARGET);
-        assertThat(order.reason()).startsWith("cluster1 is down");
-        assertThat(judge()).isEqualTo(order);
+    void requests_one_failover_per_ownership_epoch() {
+        Result.StartFailover request = (Result.StartFailover) evaluate();
+        assertThat(request.name()).isEqualTo("auto-" + GROUP.ownershipName() + "-1");
+        assertThat(request.target()).isEqualTo(TARGET);
+        assertThat(request.reason()).startsWith("cluster1 is down");
+        assertThat(evaluate()).isEqualTo(request);
         ownership =
-                AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry()).grant(SOURCE);
+                AT_SOURCE
+                        .close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry())
+                        .grant(SOURCE);
         ownership = ownership.release();
-        assertThat(((Result.StartFailover) judge()).name()).endsWith("-3");
+        assertThat(((Result.StartFailover) evaluate()).name()).endsWith("-3");
     }
 
     @Test
     void waits_for_its_delay_and_for_the_confirmation() {
         since = NOW.minusSeconds(59);
-        assertThat(judge()).isEqualTo(new Result.Requeue(NOW.plusSeconds(1)));
+        assertThat(evaluate()).isEqualTo(new Result.Requeue(NOW.plusSeconds(1)));
         since = NOW.minusSeconds(60);
         confirmed = false;
-        assertThat(judge()).isInstanceOf(Result.Requeue.class);
+        assertThat(evaluate()).isInstanceOf(Result.Requeue.class);
     }
 
     @Test
@@ -67,27 +69,27 @@ class AutomaticResponseTest {
         for (SiteHealth other : SiteHealth.values()) {
             if (other != SiteHealth.SITE_DOWN) {
                 source = other;
-                assertThat(judge()).as("%s", other).isEqualTo(new Result.Nothing());
+                assertThat(evaluate()).as("%s", other).isEqualTo(new Result.Nothing());
             }
         }
         source = SiteHealth.SITE_DOWN;
         for (SiteHealth other : SiteHealth.values()) {
             if (other != SiteHealth.HEALTHY) {
                 target = other;
-                assertThat(judge()).as("%s", other).isEqualTo(new Result.Nothing());
+                assertThat(evaluate()).as("%s", other).isEqualTo(new Result.Nothing());
             }
         }
         target = SiteHealth.HEALTHY;
-        ownership = AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
-        assertThat(judge()).isEqualTo(new Result.Nothing());
+        ownership = AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
+        assertThat(evaluate()).isEqualTo(new Result.Nothing());
         ownership = Ownership.unclaimed();
-        assertThat(judge()).isEqualTo(new Result.Nothing());
+        assertThat(evaluate()).isEqualTo(new Result.Nothing());
     }
 
     @Test
     void never_goes_by_less_than_a_quorum() {
         quorum = "off";
-        assertThat(judge()).isInstanceOf(Result.Requeue.class);
+        assertThat(evaluate()).isInstanceOf(Result.Requeue.class);
     }
 
     /** A user's order would leave this VM behind, too. */
@@ -95,11 +97,11 @@ class AutomaticResponseTest {
     void goes_without_a_vm_whose_data_is_not_proven_once_that_was_waited_for() {
         unproven = true;
         since = NOW.minusSeconds(89);
-        assertThat(judge()).isInstanceOf(Result.Requeue.class);
+        assertThat(evaluate()).isInstanceOf(Result.Requeue.class);
         since = NOW.minusSeconds(91);
-        assertThat(judge()).isInstanceOf(Result.StartFailover.class);
+        assertThat(evaluate()).isInstanceOf(Result.StartFailover.class);
         quorum = "off";
-        assertThat(judge()).isInstanceOf(Result.Requeue.class);
+        assertThat(evaluate()).isInstanceOf(Result.Requeue.class);
     }
 
     /** Adds a VM whose disk has no volume. */
@@ -111,7 +113,7 @@ class AutomaticResponseTest {
                 others.reports());
     }
 
-    private Result judge() {
+    private Result evaluate() {
         return AutomaticResponse.evaluate(
                 new Observed(
                         GROUP,

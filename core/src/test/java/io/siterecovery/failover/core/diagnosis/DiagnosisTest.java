@@ -43,7 +43,7 @@ class DiagnosisTest {
         "false, false, CUT,       SITE_DOWN",
         "false, false, UNKNOWN,   UNKNOWN",
     })
-    void three_witnesses_make_a_verdict(
+    void three_health_checks_determine_the_site_status(
             boolean api, boolean agents, String links, SiteHealth expected) {
         HealthChecks signs = signs(api, agents ? NOW : LONG_AGO, links);
         Diagnosis diagnosis = Diagnosis.of(signs, ALIVE, NOW);
@@ -95,14 +95,14 @@ class DiagnosisTest {
     }
 
     @Test
-    void without_any_reports_the_verdict_is_unknown() {
+    void without_any_reports_the_site_status_is_unknown() {
         HealthChecks signs = signs(false, LONG_AGO, "CUT");
         assertThat(Diagnosis.of(signs, DEAD, NOW).health()).isEqualTo(SiteHealth.UNKNOWN);
         assertThat(Diagnosis.of(DEAD, signs, NOW).health()).isEqualTo(SiteHealth.UNKNOWN);
     }
 
     @Test
-    void it_is_a_suspicion_until_the_last_witness_has_been_silent_for_a_while() {
+    void a_site_is_only_suspect_until_the_last_health_check_has_failed_for_a_while() {
         Instant lately = NOW.minusMillis(2_900);
         for (HealthChecks signs :
                 new HealthChecks[] {
@@ -128,7 +128,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void an_agent_that_speaks_is_looked_at_again_when_it_would_have_been_silent() {
+    void a_reporting_agent_is_checked_again_when_its_heartbeat_would_expire() {
         HealthChecks signs = signs(true, NOW.minusSeconds(1), "PRIMARY");
         assertThat(Diagnosis.requeueAt(signs, NOW)).contains(NOW.plusSeconds(2));
         assertThat(Diagnosis.of(signs, ALIVE, NOW.plusSeconds(2)).health())
@@ -138,18 +138,18 @@ class DiagnosisTest {
     }
 
     @Test
-    void agents_that_may_only_be_late_are_told_of_when_it_lasts() {
-        Instant heard = NOW.minusSeconds(4);
-        Diagnosis late = Diagnosis.of(signs(true, heard, "PRIMARY"), ALIVE, NOW);
+    void agents_that_may_only_be_late_are_reported_if_that_persists() {
+        Instant reportedAt = NOW.minusSeconds(4);
+        Diagnosis late = Diagnosis.of(signs(true, reportedAt, "PRIMARY"), ALIVE, NOW);
         assertThat(late.health()).isEqualTo(SiteHealth.AGENTS_DOWN);
-        assertThat(late.reportedFrom()).isEqualTo(heard.plusSeconds(6));
-        Diagnosis lost = Diagnosis.of(signs(false, heard, "CUT"), ALIVE, NOW);
+        assertThat(late.reportedFrom()).isEqualTo(reportedAt.plusSeconds(6));
+        Diagnosis lost = Diagnosis.of(signs(false, reportedAt, "CUT"), ALIVE, NOW);
         assertThat(lost.health()).isEqualTo(SiteHealth.SITE_DOWN);
         assertThat(lost.reportedFrom()).isBefore(NOW);
     }
 
     @Test
-    void a_verdict_with_unknown_connections_is_reported_when_it_lasts() {
+    void a_site_status_with_unknown_connections_is_reported_if_it_persists() {
         Diagnosis late = Diagnosis.of(signs(true, NOW, "UNKNOWN"), ALIVE, NOW);
         assertThat(late.health()).isEqualTo(SiteHealth.HEALTHY);
         assertThat(late.reportedFrom()).isEqualTo(NOW.plusSeconds(2));
@@ -171,11 +171,11 @@ class DiagnosisTest {
     }
 
     @Test
-    void a_site_that_has_just_gone_silent_is_not_said_to_run_its_vms() {
-        HealthChecks silent = signs(false, LONG_AGO, "PRIMARY");
-        Instant cut = silent.api().since();
-        assertThat(Diagnosis.of(silent, ALIVE, cut.plusSeconds(14)).checking()).isTrue();
-        assertThat(Diagnosis.of(silent, ALIVE, cut.plusSeconds(21)).checking()).isFalse();
+    void a_site_that_just_became_unreachable_is_not_reported_as_running_its_vms() {
+        HealthChecks unreachable = signs(false, LONG_AGO, "PRIMARY");
+        Instant cut = unreachable.api().since();
+        assertThat(Diagnosis.of(unreachable, ALIVE, cut.plusSeconds(14)).checking()).isTrue();
+        assertThat(Diagnosis.of(unreachable, ALIVE, cut.plusSeconds(21)).checking()).isFalse();
         assertThat(
                         Diagnosis.of(
                                         signs(false, cut.plusSeconds(4), "PRIMARY"),

@@ -24,7 +24,7 @@ class ZoneReportTest {
     private static final Instant SINCE = NOW.minusSeconds(10);
 
     @Test
-    void a_confirmed_verdict_is_told_once_with_its_witnesses() {
+    void a_confirmed_site_status_is_reported_once_with_its_health_checks() {
         ProtectionZoneStatus well = report(NEW, SiteHealth.HEALTHY, true, NOW);
         assertThat(condition(well).status()).isEqualTo("True");
         ProtectionZoneStatus ill = report(well, SiteHealth.SITE_DOWN, true, NOW);

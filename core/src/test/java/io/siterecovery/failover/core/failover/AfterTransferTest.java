@@ -4,8 +4,8 @@ import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.mayPromote;
-import static io.siterecovery.failover.core.Fixtures.plan;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static io.siterecovery.failover.core.Fixtures.with;
@@ -31,7 +31,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.taint.AffectedGroups;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.core.taint.Taints.Check;
 import java.time.Duration;
@@ -44,13 +44,13 @@ import org.junit.jupiter.api.Test;
 class AfterTransferTest extends FailoverScene {
 
     @Test
-    void completes_when_every_vm_is_seen_running() {
+    void completes_when_every_vm_is_observed_running() {
         world.ownership = GRANTED;
-        StartingVms starting = new StartingVms(plan(), LATER);
+        StartingVms starting = new StartingVms(accepted(), LATER);
         world.target = side(Power.BETWEEN);
         assertThat(decide(starting).effects()).containsExactly(new SetDesiredState(TARGET, true));
         world.target = side(Power.UP);
-        assertThat(decide(starting).next()).isEqualTo(new Completed(plan()));
+        assertThat(decide(starting).next()).isEqualTo(new Completed(accepted()));
     }
 
     @Test
@@ -58,7 +58,7 @@ class AfterTransferTest extends FailoverScene {
         world.ownership = GRANTED;
         world.target = side(Power.UP);
         world.replication = otherDisk();
-        assertThat(decide(new StartingVms(plan(), LATER)).next())
+        assertThat(decide(new StartingVms(accepted(), LATER)).next())
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f -> {
@@ -83,11 +83,11 @@ class AfterTransferTest extends FailoverScene {
                         targetReport(),
                         new NodeReport(
                                 TARGET, "site2", "n3", closed.state(), closed.heartbeat(), 200));
-        StartingVms starting = new StartingVms(plan(), LATER);
+        StartingVms starting = new StartingVms(accepted(), LATER);
         String command =
                 "run on cluster2: kubectl cordon n3 && kubectl delete vmi vm -n production";
         assertThat(BlockingReason.of(starting, world.observe(), "prod")).endsWith(command);
-        assertThat(decide(new StartingVms(plan(), PAST)).next())
+        assertThat(decide(new StartingVms(accepted(), PAST)).next())
                 .isInstanceOfSatisfying(
                         Failed.class, f -> assertThat(f.why().message()).contains(command));
         world.target = startingOn("n2");
@@ -99,7 +99,7 @@ class AfterTransferTest extends FailoverScene {
     void a_closed_node_of_the_target_is_named() {
         Side open = startingOn("n2");
         world.target = new Side(true, open.vms(), open.desired(), false, List.of(), Set.of("n2"));
-        assertThat(BlockingReason.of(new StartingVms(plan(), LATER), world.observe(), "prod"))
+        assertThat(BlockingReason.of(new StartingVms(accepted(), LATER), world.observe(), "prod"))
                 .startsWith("not running yet: vm; node n2 accepts no new VMs")
                 .endsWith("kubectl describe node n2");
     }
@@ -109,8 +109,8 @@ class AfterTransferTest extends FailoverScene {
         world.ownership = GRANTED;
         Side open = side(Power.DOWN);
         world.target = new Side(true, open.vms(), open.desired(), false, List.of(), Set.of("n2"));
-        assertThat(decide(new Granting(plan(), CLOSED_AT, Rule.P, LATER)))
-                .isEqualTo(Decision.of(new StartingVms(plan(), NOW.plusSeconds(240))));
+        assertThat(decide(new Granting(accepted(), CLOSED_AT, Rule.P, LATER)))
+                .isEqualTo(Decision.of(new StartingVms(accepted(), NOW.plusSeconds(240))));
     }
 
     private static Side startingOn(String host) {
@@ -132,12 +132,12 @@ class AfterTransferTest extends FailoverScene {
     void after_the_grant_there_is_no_way_back() {
         world.ownership = GRANTED;
         world.target = side(Power.BETWEEN);
-        assertThat(decide(new StartingVms(plan(), PAST)).next())
+        assertThat(decide(new StartingVms(accepted(), PAST)).next())
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f -> assertThat(f.why().reason()).isEqualTo("TargetDidNotStart"));
         Refusal why = new Refusal("X", "x");
-        assertThat(decide(new RollingBack(plan(), why, LATER)).next())
+        assertThat(decide(new RollingBack(accepted(), why, LATER)).next())
                 .isInstanceOf(StartingVms.class);
     }
 
@@ -145,16 +145,17 @@ class AfterTransferTest extends FailoverScene {
     void vms_of_a_lost_site_are_not_awaited() {
         world.ownership = GRANTED;
         world.target = SILENT.asLost();
-        assertThat(decide(new StartingVms(plan(), LATER)).next()).isInstanceOf(Failed.class);
+        assertThat(decide(new StartingVms(accepted(), LATER)).next()).isInstanceOf(Failed.class);
         world.ownership = CLOSED.grant(SOURCE);
         world.source = SILENT.asLost();
         Refusal why = new Refusal("X", "x");
-        assertThat(decide(new RollingBack(plan(), why, LATER)).next()).isInstanceOf(Failed.class);
+        assertThat(decide(new RollingBack(accepted(), why, LATER)).next())
+                .isInstanceOf(Failed.class);
     }
 
     @Test
     void another_try_at_the_target_takes_only_the_lock_and_starts() {
-        FailoverPlan retry = retry();
+        AcceptedFailover retry = retry();
         StartingVms state = new StartingVms(retry, LATER);
         world.ownership = GRANTED.release();
         world.target = side(Power.DOWN);
@@ -194,8 +195,8 @@ class AfterTransferTest extends FailoverScene {
     void taints_are_removed_before_vms_are_started_and_only_once_that_is_on_record() {
         world.ownership = GRANTED;
         world.taints = Taints.observed(List.of(TAINT));
-        Decision recorded = decide(new Granting(plan(), CLOSED_AT, Rule.P, LATER));
-        TaintRemovalPlan stored = ((RemovingTaints) recorded.next()).work();
+        Decision recorded = decide(new Granting(accepted(), CLOSED_AT, Rule.P, LATER));
+        TaintRemovalRecord stored = ((RemovingTaints) recorded.next()).work();
         assertThat(stored.until()).isEqualTo(NOW.plusSeconds(30));
         assertThat(stored.removed()).containsExactly(TAINT.toString());
         assertThat(recorded.effects()).isEmpty();
@@ -204,14 +205,14 @@ class AfterTransferTest extends FailoverScene {
 
         world.taints = Taints.NONE;
         assertThat(decide((Active) recorded.next()).next())
-                .isEqualTo(new StartingVms(plan(), Optional.of(stored), NOW.plusSeconds(120)));
+                .isEqualTo(new StartingVms(accepted(), Optional.of(stored), NOW.plusSeconds(120)));
     }
 
     @Test
     void without_a_taint_nothing_is_asked_and_vms_are_started_at_once() {
         world.ownership = GRANTED;
-        assertThat(decide(new Granting(plan(), CLOSED_AT, Rule.P, LATER)))
-                .isEqualTo(Decision.of(new StartingVms(plan(), NOW.plusSeconds(120))));
+        assertThat(decide(new Granting(accepted(), CLOSED_AT, Rule.P, LATER)))
+                .isEqualTo(Decision.of(new StartingVms(accepted(), NOW.plusSeconds(120))));
     }
 
     @Test
@@ -220,19 +221,19 @@ class AfterTransferTest extends FailoverScene {
         AffectedGroups somebody = new AffectedGroups(Set.of(new GroupId("production", "db")), 0);
         world.taints =
                 Taints.observed(List.of(TAINT)).withCheck(Optional.of(new Check(NOW, somebody)));
-        Decision waits = decide(new RemovingTaints(plan(), TaintRemovalPlan.until(LATER)));
-        TaintRemovalPlan work = ((RemovingTaints) waits.next()).work();
+        Decision waits = decide(new RemovingTaints(accepted(), TaintRemovalRecord.until(LATER)));
+        TaintRemovalRecord work = ((RemovingTaints) waits.next()).work();
         assertThat(work.waitsFor()).contains("db");
         assertThat(decide((Active) waits.next()))
                 .isEqualTo(Decision.of((RemovingTaints) waits.next()));
 
-        TaintRemovalPlan over =
-                new TaintRemovalPlan(PAST, work.removed(), List.of(), work.waitsFor());
-        Active starting = (Active) decide(new RemovingTaints(plan(), over)).next();
+        TaintRemovalRecord over =
+                new TaintRemovalRecord(PAST, work.removed(), List.of(), work.waitsFor());
+        Active starting = (Active) decide(new RemovingTaints(accepted(), over)).next();
         assertThat(starting)
-                .isEqualTo(new StartingVms(plan(), Optional.of(over), NOW.plusSeconds(120)));
+                .isEqualTo(new StartingVms(accepted(), Optional.of(over), NOW.plusSeconds(120)));
         assertThat(decide(starting)).isEqualTo(Decision.of(starting));
-        assertThat(decide(new StartingVms(plan(), Optional.of(over), PAST)).next())
+        assertThat(decide(new StartingVms(accepted(), Optional.of(over), PAST)).next())
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f -> assertThat(f.why().message()).contains(TAINT.toString(), "db"));
@@ -242,21 +243,22 @@ class AfterTransferTest extends FailoverScene {
     void a_taint_that_is_set_again_is_removed_again_within_the_window() {
         world.ownership = GRANTED;
         world.taints = Taints.observed(List.of(TAINT));
-        TaintRemovalPlan work =
-                new TaintRemovalPlan(LATER, List.of(TAINT.toString()), List.of(), "");
-        assertThat(decide(new StartingVms(plan(), Optional.of(work), LATER)).effects())
+        TaintRemovalRecord work =
+                new TaintRemovalRecord(LATER, List.of(TAINT.toString()), List.of(), "");
+        assertThat(decide(new StartingVms(accepted(), Optional.of(work), LATER)).effects())
                 .contains(new RemoveTaints(TARGET, List.of(TAINT), work));
-        TaintRemovalPlan begun =
-                new TaintRemovalPlan(NOW.plusSeconds(30), List.of(TAINT.toString()), List.of(), "");
-        assertThat(decide(new StartingVms(plan(), LATER)).next())
-                .isEqualTo(new RemovingTaints(plan(), begun));
+        TaintRemovalRecord begun =
+                new TaintRemovalRecord(
+                        NOW.plusSeconds(30), List.of(TAINT.toString()), List.of(), "");
+        assertThat(decide(new StartingVms(accepted(), LATER)).next())
+                .isEqualTo(new RemovingTaints(accepted(), begun));
     }
 
     @Test
     void each_step_of_the_boot_order_has_its_own_deadline_and_there_is_an_end_of_it() {
         world.ownership = GRANTED;
         Instant again = NOW.plusSeconds(120);
-        StartingVms first = new StartingVms(plan(), LATER);
+        StartingVms first = new StartingVms(accepted(), LATER);
         world.target = waiting("app", "web");
         StartingVms waits = started(List.of("app", "web"), again);
         assertThat(decide(first)).isEqualTo(Decision.of(waits));
@@ -297,20 +299,20 @@ class AfterTransferTest extends FailoverScene {
                 .isEqualTo(Decision.of(started(List.of("app"), NOW.plusSeconds(600))));
     }
 
-    private static FailoverPlan retry() {
-        FailoverPlan plan = plan();
-        return new FailoverPlan(
+    private static AcceptedFailover retry() {
+        AcceptedFailover accepted = accepted();
+        return new AcceptedFailover(
                 "uid-2",
                 "again",
-                plan.origin(),
+                accepted.origin(),
                 "again",
-                plan.group(),
+                accepted.group(),
                 TARGET,
                 TARGET,
-                plan.kind(),
-                plan.forced(),
-                plan.startedAt(),
-                plan.limits());
+                accepted.kind(),
+                accepted.forced(),
+                accepted.startedAt(),
+                accepted.limits());
     }
 
     private static Vm slow(String name, String waitsFor, long seconds) {

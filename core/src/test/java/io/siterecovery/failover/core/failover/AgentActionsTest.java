@@ -6,7 +6,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,8 +16,8 @@ import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
 import io.siterecovery.failover.core.failover.Effect.RequestDrbdActions;
-import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
@@ -138,21 +138,24 @@ class AgentActionsTest extends FailoverScene {
 
         world.replication = disks.get();
         AwaitingOperator waiting = (AwaitingOperator) decide(proving).next();
-        assertThat(waiting.plan().notRecovered()).isEmpty();
+        assertThat(waiting.accepted().notRecovered()).isEmpty();
         assertThat(decide(waiting).effects())
                 .singleElement()
                 .isInstanceOf(RequestDrbdActions.class);
 
         AwaitingOperator overdue =
                 new AwaitingOperator(
-                        waiting.plan(), CLOSED_AT, List.of(), waiting.deadline().minusSeconds(31));
-        assertThat(((Granting) decide(overdue).next()).plan().notRecovered())
+                        waiting.accepted(),
+                        CLOSED_AT,
+                        List.of(),
+                        waiting.deadline().minusSeconds(31));
+        assertThat(((Granting) decide(overdue).next()).accepted().notRecovered())
                 .extracting(NotRecovered::vm)
                 .containsExactly("vm");
 
         target.actions = AgentActions.MANUAL;
         world.replication = disks.get();
-        assertThat(((Granting) decide(proving).next()).plan().notRecovered())
+        assertThat(((Granting) decide(proving).next()).accepted().notRecovered())
                 .extracting(NotRecovered::vm)
                 .containsExactly("vm");
     }
@@ -175,7 +178,7 @@ class AgentActionsTest extends FailoverScene {
         source.role = Role.PRIMARY;
         source.actions = AgentActions.MANUAL;
         target.to("n1").role = Role.PRIMARY;
-        Proving proving = new Proving(plan(), CLOSED_AT, LATER);
+        Proving proving = new Proving(accepted(), CLOSED_AT, LATER);
         assertThat(step(proving).next()).as("auto-promotion may still end").isEqualTo(proving);
 
         source.reportedAt = NOW.minusSeconds(3);
@@ -186,7 +189,7 @@ class AgentActionsTest extends FailoverScene {
         source.role = Role.SECONDARY;
         assertThat(step(waiting).next())
                 .as("the other gaps have the usual deadline")
-                .isEqualTo(new Proving(plan(), CLOSED_AT, NOW.plusSeconds(30)));
+                .isEqualTo(new Proving(accepted(), CLOSED_AT, NOW.plusSeconds(30)));
         target.to("n1").role = Role.SECONDARY;
         assertThat(step(waiting).next()).isInstanceOf(Granting.class);
         world.source = SILENT.asLost();
@@ -205,10 +208,10 @@ class AgentActionsTest extends FailoverScene {
                 .doesNotContain("drbdadm");
         source.actions = AgentActions.MANUAL;
         assertThat(reason(emergency)).contains("on n1: drbdadm secondary --force pvc-1");
-        assertThat(reason(new StoppingVms(plan(), LATER)))
+        assertThat(reason(new StoppingVms(accepted(), LATER)))
                 .contains("restore the replication link")
                 .doesNotContain("drbdadm");
-        assertThat(((RollingBack) step(new StoppingVms(plan(), PAST)).next()).why().message())
+        assertThat(((RollingBack) step(new StoppingVms(accepted(), PAST)).next()).why().message())
                 .contains("suspended I/O");
     }
 
@@ -229,7 +232,7 @@ class AgentActionsTest extends FailoverScene {
             tieBreaker.disk = DiskState.OUTDATED;
             tieBreaker.client = true;
         }
-        Proving proving = new Proving(plan(), CLOSED_AT, LATER);
+        Proving proving = new Proving(accepted(), CLOSED_AT, LATER);
         assertThat(step(proving).next()).isInstanceOf(Granting.class);
         target.to("n9").client = false;
         assertThat(step(proving).next()).isEqualTo(proving);
@@ -269,19 +272,19 @@ class AgentActionsTest extends FailoverScene {
         return decide(state);
     }
 
-    private static FailoverPlan of(Kind kind) {
-        FailoverPlan plan = plan();
-        return new FailoverPlan(
-                plan.uid(),
-                plan.name(),
-                plan.origin(),
-                plan.originName(),
+    private static AcceptedFailover of(Kind kind) {
+        AcceptedFailover accepted = accepted();
+        return new AcceptedFailover(
+                accepted.uid(),
+                accepted.name(),
+                accepted.origin(),
+                accepted.originName(),
                 GROUP,
                 SOURCE,
                 TARGET,
                 kind,
                 kind == Kind.CONFIRMED_EMERGENCY,
                 NOW,
-                plan.limits());
+                accepted.limits());
     }
 }

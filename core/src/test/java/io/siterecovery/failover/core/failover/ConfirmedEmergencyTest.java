@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -38,12 +38,12 @@ import org.junit.jupiter.api.Test;
 class ConfirmedEmergencyTest extends FailoverScene {
 
     @Test
-    void a_humans_word_is_stored_before_anything_is_granted_on_it() {
-        FailoverPlan plan = confirmed();
+    void a_confirmation_is_stored_before_ownership_is_transferred() {
+        AcceptedFailover accepted = confirmed();
         world.source = new Side(false, List.of());
-        Granting byQuorum = new Granting(plan, CLOSED_AT, Rule.Q, LATER);
-        Granting onHisWord = new Granting(plan, CLOSED_AT, Rule.F, LATER);
-        assertThat(decide(new Proving(plan, CLOSED_AT, LATER)).next()).isEqualTo(onHisWord);
+        Granting byQuorum = new Granting(accepted, CLOSED_AT, Rule.Q, LATER);
+        Granting onHisWord = new Granting(accepted, CLOSED_AT, Rule.F, LATER);
+        assertThat(decide(new Proving(accepted, CLOSED_AT, LATER)).next()).isEqualTo(onHisWord);
         assertThat(decide(byQuorum)).isEqualTo(Decision.of(onHisWord));
         assertThat(decide(onHisWord).effects()).singleElement().isInstanceOf(WriteOwnership.class);
     }
@@ -81,7 +81,7 @@ class ConfirmedEmergencyTest extends FailoverScene {
     }
 
     @Test
-    void a_vm_whose_proof_may_come_by_itself_is_not_left_behind_while_people_type() {
+    void a_vm_whose_proof_may_still_arrive_is_not_skipped_while_users_run_commands() {
         world.source = SILENT;
         world.target = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
         world.replication =
@@ -105,7 +105,8 @@ class ConfirmedEmergencyTest extends FailoverScene {
         world.target = new Side(true, List.of(resting("vm")));
         assertThat(decide(late).next())
                 .isInstanceOfSatisfying(
-                        Granting.class, next -> assertThat(next.plan().notRecovered()).isEmpty());
+                        Granting.class,
+                        next -> assertThat(next.accepted().notRecovered()).isEmpty());
     }
 
     private static Vm resting(String name) {
@@ -123,13 +124,13 @@ class ConfirmedEmergencyTest extends FailoverScene {
     }
 
     @Test
-    void an_emergency_that_is_given_back_can_soon_be_ordered_again() {
+    void an_emergency_that_is_rolled_back_can_soon_be_requested_again() {
         world.cancelled = true;
         assertThat(decide(new Proving(confirmed(), CLOSED_AT, LATER)).next())
                 .isInstanceOfSatisfying(
                         RollingBack.class,
                         undone -> assertThat(undone.deadline()).isEqualTo(NOW.plusSeconds(30)));
-        assertThat(decide(new Proving(plan(), CLOSED_AT, LATER)).next())
+        assertThat(decide(new Proving(accepted(), CLOSED_AT, LATER)).next())
                 .isInstanceOfSatisfying(
                         RollingBack.class,
                         undone -> assertThat(undone.deadline()).isEqualTo(NOW.plusSeconds(120)));
@@ -140,7 +141,7 @@ class ConfirmedEmergencyTest extends FailoverScene {
         Decision confirmed =
                 Decision.of(new FailoverState.StartingVms(confirmed(), Optional.empty(), LATER));
         Decision planned =
-                Decision.of(new FailoverState.StartingVms(plan(), Optional.empty(), LATER));
+                Decision.of(new FailoverState.StartingVms(accepted(), Optional.empty(), LATER));
         world.source = side(Power.DOWN);
 
         assertThat(confirmed.awaitsHeartbeats(world.observe())).isTrue();
@@ -149,19 +150,19 @@ class ConfirmedEmergencyTest extends FailoverScene {
         assertThat(planned.awaitsHeartbeats(world.observe())).as("a lost source").isFalse();
     }
 
-    private static FailoverPlan confirmed() {
-        return new FailoverPlan(
-                plan().uid(),
-                plan().name(),
-                plan().origin(),
-                plan().originName(),
-                plan().group(),
+    private static AcceptedFailover confirmed() {
+        return new AcceptedFailover(
+                accepted().uid(),
+                accepted().name(),
+                accepted().origin(),
+                accepted().originName(),
+                accepted().group(),
                 SOURCE,
                 TARGET,
-                FailoverPlan.Kind.CONFIRMED_EMERGENCY,
+                AcceptedFailover.Kind.CONFIRMED_EMERGENCY,
                 true,
-                plan().startedAt(),
-                plan().limits());
+                accepted().startedAt(),
+                accepted().limits());
     }
 
     private static DrbdResourceState unsure(DrbdResourceState s) {

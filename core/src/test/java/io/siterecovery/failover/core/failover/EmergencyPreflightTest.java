@@ -32,34 +32,34 @@ import org.junit.jupiter.api.Test;
 
 class EmergencyPreflightTest {
 
-    private SiteHealth verdict = SiteHealth.SITE_DOWN;
+    private SiteHealth health = SiteHealth.SITE_DOWN;
     private String unread = "";
     private boolean deadNeighbour;
     private boolean confirmed = true;
     private Instant since = NOW.minusSeconds(60);
-    private boolean sourceAnswers;
+    private boolean sourceReachable;
     private boolean sure;
-    private boolean heard = true;
+    private boolean reporting = true;
     private String quorum = "majority";
     private String suspended = "no";
 
     @Test
-    void a_quorum_needs_no_more_words_and_no_confirmation() {
+    void a_quorum_needs_no_further_reports_and_no_confirmation() {
         confirmed = false;
-        assertThat(judge()).isEqualTo(new FailoverCheck.Passed(Rule.Q));
+        assertThat(evaluate()).isEqualTo(new FailoverCheck.Passed(Rule.Q));
     }
 
     @Test
-    void a_source_that_answers_is_stopped_without_a_drbd_proof() {
+    void a_reachable_source_is_stopped_without_a_drbd_proof() {
         quorum = "off";
-        sourceAnswers = true;
-        verdict = SiteHealth.HEALTHY;
-        assertThat(judge()).isEqualTo(new FailoverCheck.Passed(Rule.R));
+        sourceReachable = true;
+        health = SiteHealth.HEALTHY;
+        assertThat(evaluate()).isEqualTo(new FailoverCheck.Passed(Rule.R));
     }
 
     @Test
-    void live_vms_behind_a_silent_api_are_left_alone_even_by_force() {
-        verdict = SiteHealth.API_ONLY_DOWN;
+    void live_vms_behind_an_unreachable_api_are_left_alone_even_by_force() {
+        health = SiteHealth.API_ONLY_DOWN;
         for (boolean force : new boolean[] {false, true}) {
             sure = force;
             assertWrong("ApiOnlyDown", "are still writing there");
@@ -68,7 +68,7 @@ class EmergencyPreflightTest {
 
     @Test
     void a_site_that_lost_its_power_is_not_taken_for_alive_before_drbd_can_have_noticed() {
-        verdict = SiteHealth.API_ONLY_DOWN;
+        health = SiteHealth.API_ONLY_DOWN;
         sure = true;
         since = NOW.minusSeconds(24);
         assertNotYet("ApiOnlyDown");
@@ -81,7 +81,7 @@ class EmergencyPreflightTest {
         suspended = "fencing";
         sure = true;
         assertWrong("NeverSafe", "I/O on n2 is suspended (fencing)");
-        sourceAnswers = true;
+        sourceReachable = true;
         assertWrong("NeverSafe", "I/O on n2 is suspended (fencing)");
     }
 
@@ -91,11 +91,11 @@ class EmergencyPreflightTest {
         assertWrong(
                 "ConfirmationNeeded", "create a new Failover with force: true", "cluster1 is down");
         sure = true;
-        assertThat(judge()).isEqualTo(new FailoverCheck.Passed(Rule.F));
+        assertThat(evaluate()).isEqualTo(new FailoverCheck.Passed(Rule.F));
     }
 
     @Test
-    void a_humans_word_waits_until_the_silence_is_certain() {
+    void a_confirmation_waits_until_the_source_is_certainly_unreachable() {
         quorum = "off";
         confirmed = false;
         assertNotYet("ConfirmationNeeded");
@@ -108,15 +108,15 @@ class EmergencyPreflightTest {
     void a_live_source_whose_objects_are_being_listed_is_not_taken_for_a_lost_one() {
         quorum = "off";
         sure = true;
-        verdict = SiteHealth.HEALTHY;
+        health = SiteHealth.HEALTHY;
         unread = "they are being listed";
         assertNotYet("NotSilentForSure");
-        assertThat(judge().refusal().message())
+        assertThat(evaluate().refusal().message())
                 .as("no diagnosis will ever call this site lost")
                 .contains("cannot read all of its resources", "shut down the API server");
         sure = false;
         assertNotYet("NotSilentForSure");
-        assertThat(judge().refusal().message())
+        assertThat(evaluate().refusal().message())
                 .as("force would be refused, too, and VMs run on without an API server")
                 .contains(
                         "shut down the API server",
@@ -125,7 +125,7 @@ class EmergencyPreflightTest {
 
     @Test
     void a_target_that_has_not_spoken_yet_is_waited_for() {
-        heard = false;
+        reporting = false;
         quorum = "off";
         assertNotYet("DataNotProven");
     }
@@ -133,20 +133,20 @@ class EmergencyPreflightTest {
     /** One host of the target is dead, and the source still answers. */
     @Test
     void a_refusal_offers_force_only_where_that_helps() {
-        sourceAnswers = true;
-        verdict = SiteHealth.HEALTHY;
+        sourceReachable = true;
+        health = SiteHealth.HEALTHY;
         deadNeighbour = true;
         assertWrong(
                 "DataNotProven", "the node agent on n3 is not reporting", "--emergency --force");
-        heard = false;
-        assertThat(judge())
+        reporting = false;
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         FailoverCheck.NotYet.class,
                         n -> assertThat(n.refusal().message()).doesNotContain("force"));
     }
 
     private void assertWrong(String reason, String... words) {
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         FailoverCheck.Refused.class,
                         w -> {
@@ -156,27 +156,27 @@ class EmergencyPreflightTest {
     }
 
     private void assertNotYet(String reason) {
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         FailoverCheck.NotYet.class,
                         n -> assertThat(n.atTheDeadline().reason()).isEqualTo(reason));
     }
 
-    private FailoverCheck judge() {
+    private FailoverCheck evaluate() {
         Situation situation =
                 new Situation(
                         target(),
                         SOURCE,
                         TARGET,
                         Optional.empty(),
-                        sourceAnswers,
+                        sourceReachable,
                         Optional.empty(),
                         sure,
                         NOW);
         Diagnosis diagnosis =
                 new Diagnosis(
                         SOURCE,
-                        verdict,
+                        health,
                         confirmed,
                         since,
                         NOW,
@@ -193,7 +193,7 @@ class EmergencyPreflightTest {
                 with(
                         targetReport(),
                         s -> options(peer(suspended(s, suspended, false), this::towardsSource)));
-        NodeReport observed = heard ? target : silent(target);
+        NodeReport observed = reporting ? target : silent(target);
         Heartbeat longAgo = new Heartbeat.Received("run-1", NOW.minusSeconds(900), true);
         return deadNeighbour
                 ? replication(
@@ -204,7 +204,7 @@ class EmergencyPreflightTest {
     }
 
     private Peer towardsSource(Peer peer) {
-        return sourceAnswers ? peer : peer(peer, ConnectionState.CONNECTING, Role.UNKNOWN, 0L);
+        return sourceReachable ? peer : peer(peer, ConnectionState.CONNECTING, Role.UNKNOWN, 0L);
     }
 
     private DrbdResourceState options(DrbdResourceState s) {

@@ -6,7 +6,7 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.RESOURCE;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -39,7 +39,7 @@ abstract class FailoverScene {
     static final Instant PAST = NOW.minusSeconds(1);
     static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+            AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
     static final Ownership GRANTED = CLOSED.grant(TARGET);
     static final FencingToken CLAIM = CLOSED.fencingToken("prod", GROUP);
 
@@ -49,7 +49,7 @@ abstract class FailoverScene {
     final World world = new World();
 
     static StartingVms started(List<String> waiting, Instant deadline) {
-        return new StartingVms(plan(), Optional.empty(), Optional.of(waiting), deadline);
+        return new StartingVms(accepted(), Optional.empty(), Optional.of(waiting), deadline);
     }
 
     static Side waiting(String... vms) {

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
 import static io.siterecovery.failover.core.Fixtures.NOW;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
@@ -21,13 +21,14 @@ import org.junit.jupiter.api.Test;
 class HoldTest extends FailoverScene {
 
     private static final Map<String, Long> FROM = Map.of("site1", 100L, "site2", 200L, "site", 0L);
-    private static final Instant EXPIRY = plan().startedAt().plus(plan().limits().operator());
-    private static final Proving HELD = new Proving(plan().held(true), FROM, true, EXPIRY);
+    private static final Instant EXPIRY =
+            accepted().startedAt().plus(accepted().limits().operator());
+    private static final Proving HELD = new Proving(accepted().held(true), FROM, true, EXPIRY);
 
     @Test
     void a_verified_failover_waits_until_its_hold_is_cleared() {
         world.hold = Hold.SET;
-        assertThat(decide(new Proving(plan(), FROM, LATER)).next()).isEqualTo(HELD);
+        assertThat(decide(new Proving(accepted(), FROM, LATER)).next()).isEqualTo(HELD);
         assertThat(decide(HELD)).isEqualTo(Decision.of(HELD));
         world.hold = Hold.NONE;
         assertThat(decide(HELD).next()).isInstanceOf(Granting.class);
@@ -39,7 +40,7 @@ class HoldTest extends FailoverScene {
         for (Hold hold : new Hold[] {Hold.SET, Hold.NONE}) {
             world.hold = hold;
             assertThat(decide(HELD).next())
-                    .isEqualTo(new Proving(plan(), FROM, NOW.plus(plan().limits().data())));
+                    .isEqualTo(new Proving(accepted(), FROM, NOW.plus(accepted().limits().data())));
         }
     }
 
@@ -73,21 +74,21 @@ class HoldTest extends FailoverScene {
 
     @Test
     void a_hold_does_not_expire_while_there_is_no_source_to_return_to() {
-        FailoverPlan plan = HELD.plan();
+        AcceptedFailover accepted = HELD.accepted();
         Proving old =
                 new Proving(
-                        new FailoverPlan(
-                                        plan.uid(),
-                                        plan.name(),
-                                        plan.origin(),
-                                        plan.originName(),
-                                        plan.group(),
-                                        plan.source(),
-                                        plan.target(),
-                                        plan.kind(),
+                        new AcceptedFailover(
+                                        accepted.uid(),
+                                        accepted.name(),
+                                        accepted.origin(),
+                                        accepted.originName(),
+                                        accepted.group(),
+                                        accepted.source(),
+                                        accepted.target(),
+                                        accepted.kind(),
                                         false,
                                         NOW.minusSeconds(7200),
-                                        plan.limits())
+                                        accepted.limits())
                                 .held(true),
                         FROM,
                         true,
@@ -104,9 +105,9 @@ class HoldTest extends FailoverScene {
     void a_fence_that_only_the_control_plane_enforces_does_not_outlast_the_source() {
         world.hold = Hold.SET;
         world.fence = Observation.Fence.UNTRIED;
-        Proving proving = new Proving(plan(), FROM, LATER);
+        Proving proving = new Proving(accepted(), FROM, LATER);
         assertThat(decide(proving))
-                .isEqualTo(Decision.of(proving, new Effect.TryFence(plan().source())));
+                .isEqualTo(Decision.of(proving, new Effect.TryFence(accepted().source())));
 
         world.fence = Observation.Fence.REACTIVE;
         Proving held = (Proving) decide(proving).next();
@@ -117,7 +118,7 @@ class HoldTest extends FailoverScene {
     }
 
     @Test
-    void a_source_that_was_last_seen_in_use_ends_the_proof() {
+    void a_source_that_was_last_observed_in_use_ends_the_proof() {
         Layout layout = new Layout("a1 b1 b2:tb");
         loseSource(layout);
         layout.primary = "a1";
@@ -134,14 +135,14 @@ class HoldTest extends FailoverScene {
         layout.outOfSync = 4096L;
         world.replication = layout.cut().replication();
 
-        assertThat(((Proving) decide(HELD).next()).plan().wasHeld()).isFalse();
+        assertThat(((Proving) decide(HELD).next()).accepted().wasHeld()).isFalse();
     }
 
     @Test
     void a_failover_stored_as_held_by_an_earlier_release_gains_the_proof() {
         world.hold = Hold.SET;
 
-        assertThat(decide(new Proving(plan(), FROM, true, EXPIRY)).next()).isEqualTo(HELD);
+        assertThat(decide(new Proving(accepted(), FROM, true, EXPIRY)).next()).isEqualTo(HELD);
     }
 
     private void loseSource(Layout layout) {

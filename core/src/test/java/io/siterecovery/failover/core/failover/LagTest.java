@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.failover;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -25,17 +25,18 @@ class LagTest extends FailoverScene {
     @Test
     void a_step_times_out_only_after_the_lost_time_has_passed_too() {
         world.inspection = Optional.empty();
-        Proving late = new Proving(plan(), CLOSED_AT, NOW.minusSeconds(20));
+        Proving late = new Proving(accepted(), CLOSED_AT, NOW.minusSeconds(20));
 
         Decision waits = lost(20).decide(late, this::decide);
         assertThat(waits.next()).as("nothing to store").isEqualTo(late);
-        assertThat(waits.effects()).isEqualTo(List.of(new Effect.InspectSource(plan().source())));
+        assertThat(waits.effects())
+                .isEqualTo(List.of(new Effect.InspectSource(accepted().source())));
         assertThat(lost(19).decide(late, this::decide).next()).isInstanceOf(RollingBack.class);
     }
 
     @Test
     void the_next_step_inherits_the_extended_deadline() {
-        Decision next = lost(20).decide(new Proving(plan(), CLOSED_AT, PAST), this::decide);
+        Decision next = lost(20).decide(new Proving(accepted(), CLOSED_AT, PAST), this::decide);
 
         assertThat(next.next())
                 .isInstanceOfSatisfying(
@@ -46,27 +47,27 @@ class LagTest extends FailoverScene {
 
     @Test
     void a_planned_failover_does_not_keep_its_vms_down_without_limit() {
-        Instant last = NOW.minus(plan().limits().failover());
+        Instant last = NOW.minus(accepted().limits().failover());
 
-        assertThat(lost(86_400).extend(new Proving(plan(), CLOSED_AT, last)).deadline())
+        assertThat(lost(86_400).extend(new Proving(accepted(), CLOSED_AT, last)).deadline())
                 .isEqualTo(NOW);
-        assertThat(holds(new Proving(plan(), CLOSED_AT, last))).isTrue();
-        assertThat(holds(new Proving(plan(), CLOSED_AT, last.minusMillis(1)))).isFalse();
+        assertThat(holds(new Proving(accepted(), CLOSED_AT, last))).isTrue();
+        assertThat(holds(new Proving(accepted(), CLOSED_AT, last.minusMillis(1)))).isFalse();
     }
 
     @Test
     void a_hold_expires_at_its_fixed_time() {
-        Proving held = new Proving(plan(), CLOSED_AT, true, LATER);
+        Proving held = new Proving(accepted(), CLOSED_AT, true, LATER);
 
         assertThat(lost(20).extend(held)).isEqualTo(held);
     }
 
     @Test
     void only_verification_waits_for_the_view_and_a_user_can_still_end_it() {
-        Proving proving = new Proving(plan(), CLOSED_AT, LATER);
+        Proving proving = new Proving(accepted(), CLOSED_AT, LATER);
         assertThat(holds(proving)).isTrue();
         assertThat(lost(20).holds(proving, world.observe())).isFalse();
-        assertThat(holds(new StartingVms(plan(), Optional.empty(), LATER))).isFalse();
+        assertThat(holds(new StartingVms(accepted(), Optional.empty(), LATER))).isFalse();
 
         world.hold = Hold.PREEMPTED;
         assertThat(holds(proving)).isFalse();

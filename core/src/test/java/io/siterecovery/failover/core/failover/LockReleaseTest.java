@@ -21,11 +21,11 @@ class LockReleaseTest extends FailoverScene {
         Ownership left = CLOSED.release();
         ObservedOwnership observed = new ObservedOwnership("o", "1", left);
         Side down = side(Power.DOWN);
-        Side silent = new Side(false, List.of());
+        Side unreachable = new Side(false, List.of());
         WriteOwnership back = new WriteOwnership(observed, left.grant(SOURCE));
         assertThat(LockRelease.rollBack(observed, down, down)).containsExactly(back);
-        assertThat(LockRelease.rollBack(observed, down, silent)).containsExactly(back);
-        assertThat(LockRelease.rollBack(observed, silent, down)).isEmpty();
+        assertThat(LockRelease.rollBack(observed, down, unreachable)).containsExactly(back);
+        assertThat(LockRelease.rollBack(observed, unreachable, down)).isEmpty();
         assertThat(LockRelease.rollBack(observed, down, side(Power.UP))).isEmpty();
         assertThat(LockRelease.rollBack(observed, down, side(Power.BETWEEN))).isEmpty();
         ObservedOwnership locked = new ObservedOwnership("o", "1", CLOSED);
@@ -48,7 +48,7 @@ class LockReleaseTest extends FailoverScene {
     }
 
     @Test
-    void a_site_that_cannot_be_told_does_not_keep_the_lock_and_is_told_later() {
+    void an_unreachable_site_does_not_hold_the_lock_and_is_updated_later() {
         ObservedOwnership granted = new ObservedOwnership("o", "1", GRANTED);
         assertThat(LockRelease.releaseLock(GRANTED, granted, "uid-1", false, false))
                 .containsExactly(new WriteOwnership(granted, GRANTED.release()));

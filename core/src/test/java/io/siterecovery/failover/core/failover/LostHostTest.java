@@ -5,8 +5,8 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.peer;
-import static io.siterecovery.failover.core.Fixtures.plan;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.role;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.Role;
-import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
@@ -46,13 +46,13 @@ class LostHostTest extends FailoverScene {
     private static final NodeReport ALONE = alone(ConnectionState.CONNECTING);
 
     @Test
-    void by_force_its_vms_count_as_stopped_once_they_were_told_to_stop() {
+    void with_force_its_vms_count_as_stopped_once_their_stop_was_requested() {
         world.replication = replication(DEAD, ALONE);
         world.source = left(Set.of("n1"));
         world.inspection = Optional.of(leftOn("n1"));
         StoppingVms stopping = new StoppingVms(emergency(Kind.CONFIRMED_EMERGENCY), LATER);
         assertThat(decide(stopping).next()).isInstanceOf(Proving.class);
-        assertThat(decide(new Proving(stopping.plan(), CLOSED_AT, LATER)).next())
+        assertThat(decide(new Proving(stopping.accepted(), CLOSED_AT, LATER)).next())
                 .isInstanceOfSatisfying(Granting.class, g -> assertThat(g.by()).isEqualTo(Rule.F));
         world.source = left(Set.of());
         assertThat(decide(stopping).next()).isEqualTo(stopping);
@@ -75,7 +75,7 @@ class LostHostTest extends FailoverScene {
         assertThat(decide(stopping).next()).isEqualTo(stopping);
         world.source = left(Set.of("n1"));
         world.inspection = Optional.of(leftOn("n1b"));
-        Proving proving = new Proving(stopping.plan(), CLOSED_AT, LATER);
+        Proving proving = new Proving(stopping.accepted(), CLOSED_AT, LATER);
         assertThat(decide(proving).next()).isEqualTo(proving);
     }
 
@@ -95,7 +95,7 @@ class LostHostTest extends FailoverScene {
     }
 
     @Test
-    void a_host_that_never_told_of_the_disks_is_lost_if_its_agent_is_silent() {
+    void a_host_that_never_reported_the_disks_is_lost_if_its_agent_is_not_reporting() {
         assertThat(neverHeard(new Heartbeat.Missing(), ALONE)).containsExactly("n1");
         assertThat(neverHeard(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true), ALONE))
                 .containsExactly("n1");
@@ -122,7 +122,7 @@ class LostHostTest extends FailoverScene {
 
     /** A user has to act, so half a minute of waiting would not help. */
     @Test
-    void a_host_that_was_just_heard_may_come_back_and_one_that_is_silent_for_long_does_not() {
+    void a_host_that_just_reported_may_return_but_one_that_is_long_unreachable_does_not() {
         NodeReport lately = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
         NodeReport longAgo = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
         assertThat(LostHosts.areConfirmedLost(replication(lately, ALONE), Set.of("n1"), NOW))
@@ -193,18 +193,18 @@ class LostHostTest extends FailoverScene {
                 List.of("vm"), List.of(), List.of(), Map.of(), Map.of("vm", host));
     }
 
-    private static FailoverPlan emergency(Kind kind) {
-        return new FailoverPlan(
-                plan().uid(),
-                plan().name(),
-                plan().origin(),
-                plan().originName(),
+    private static AcceptedFailover emergency(Kind kind) {
+        return new AcceptedFailover(
+                accepted().uid(),
+                accepted().name(),
+                accepted().origin(),
+                accepted().originName(),
                 GROUP,
                 SOURCE,
                 TARGET,
                 kind,
                 kind == Kind.CONFIRMED_EMERGENCY,
                 NOW,
-                plan().limits());
+                accepted().limits());
     }
 }

@@ -5,7 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.role;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
@@ -44,8 +44,8 @@ class NotRecoveredTest extends FailoverScene {
 
     @Test
     void the_target_is_granted_the_group_without_those_that_stay_behind() {
-        FailoverPlan plan =
-                plan().withNotRecovered(List.of(new NotRecovered("typo", "exists nowhere")));
+        AcceptedFailover accepted =
+                accepted().withNotRecovered(List.of(new NotRecovered("typo", "exists nowhere")));
         world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), nowhere("typo")));
         world.target = world.source;
         world.replication =
@@ -57,33 +57,35 @@ class NotRecoveredTest extends FailoverScene {
                                                         "typo", "?", Optional.empty(), 0, "?")))
                                 .toList(),
                         world.replication.reports());
-        assertThat(decide(new Proving(plan(), CLOSED_AT, LATER)).next())
+        assertThat(decide(new Proving(accepted(), CLOSED_AT, LATER)).next())
                 .as("whole")
                 .isInstanceOf(Proving.class);
-        assertThat(decide(new Proving(plan, CLOSED_AT, LATER)).next()).isInstanceOf(Granting.class);
-        Decision decision = decide(new Granting(plan, CLOSED_AT, Rule.P, LATER));
+        assertThat(decide(new Proving(accepted, CLOSED_AT, LATER)).next())
+                .isInstanceOf(Granting.class);
+        Decision decision = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
         world.ownership = ((WriteOwnership) decision.effects().getFirst()).next();
         assertThat(world.ownership.notRecoveredAt(TARGET)).containsExactly("typo");
         world.target = new Side(true, List.of(vm("vm", Power.UP, ""), nowhere("typo")));
-        assertThat(decide(new StartingVms(plan, LATER)).next()).isEqualTo(new Completed(plan));
+        assertThat(decide(new StartingVms(accepted, LATER)).next())
+                .isEqualTo(new Completed(accepted));
     }
 
     @Test
     void a_vm_that_the_grant_does_not_cover_is_named_at_the_end() {
-        FailoverPlan plan = plan();
-        Decision granting = decide(new Granting(plan, CLOSED_AT, Rule.P, LATER));
+        AcceptedFailover accepted = accepted();
+        Decision granting = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
         world.ownership = ((WriteOwnership) granting.effects().getFirst()).next();
         List<Vm> running = List.of(vm("vm", Power.UP, ""));
         world.target =
                 new Side(true, running, DesiredPower.RUNNING, false, List.of("new"), Set.of());
-        Completed completed = (Completed) decide(new StartingVms(plan, LATER)).next();
-        assertThat(completed.plan().notRecovered())
+        Completed completed = (Completed) decide(new StartingVms(accepted, LATER)).next();
+        assertThat(completed.accepted().notRecovered())
                 .extracting(NotRecovered::vm)
                 .containsExactly("new");
 
         world.target =
                 new Side(true, List.of(), DesiredPower.RUNNING, false, List.of("new"), Set.of());
-        Failed failed = (Failed) decide(new StartingVms(plan, LATER)).next();
+        Failed failed = (Failed) decide(new StartingVms(accepted, LATER)).next();
         assertThat(failed.why().message())
                 .contains("no VM was started", "new: ", "fail over to cluster2 again");
     }
@@ -97,24 +99,24 @@ class NotRecoveredTest extends FailoverScene {
                                 world.replication.volumes().getFirst(),
                                 new GroupVolume("b", "disk-b", Optional.of("other"), 0, "")),
                         world.replication.reports());
-        FailoverPlan plan = emergency();
-        Proving early = new Proving(plan, CLOSED_AT, LATER);
+        AcceptedFailover accepted = emergency();
+        Proving early = new Proving(accepted, CLOSED_AT, LATER);
         assertThat(decide(early).next()).as("it may still be said").isEqualTo(early);
         assertThat(BlockingReason.of(early, world.observe(), "prod"))
                 .contains("waiting: b: disk disk-b of VM b");
-        assertThat(decide(new Proving(plan, CLOSED_AT, PAST)).next())
+        assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
                 .isInstanceOfSatisfying(
                         Granting.class,
                         g -> {
-                            assertThat(NotRecovered.names(g.plan().notRecovered()))
+                            assertThat(NotRecovered.names(g.accepted().notRecovered()))
                                     .containsExactly("b");
                             assertThat(g.by()).isEqualTo(Rule.R);
                         });
-        assertThat(decide(new Granting(plan, CLOSED_AT, Rule.R, PAST)).next())
+        assertThat(decide(new Granting(accepted, CLOSED_AT, Rule.R, PAST)).next())
                 .as("it was proven a moment ago")
                 .isInstanceOfSatisfying(
-                        Granting.class, g -> assertThat(g.plan().notRecovered()).hasSize(1));
-        assertThat(decide(new Proving(plan(), CLOSED_AT, PAST)).next())
+                        Granting.class, g -> assertThat(g.accepted().notRecovered()).hasSize(1));
+        assertThat(decide(new Proving(accepted(), CLOSED_AT, PAST)).next())
                 .as("a planned move stays whole")
                 .isInstanceOf(RollingBack.class);
     }
@@ -145,8 +147,8 @@ class NotRecoveredTest extends FailoverScene {
         assertThat(decide(early).next()).as("a copy may be on its way").isEqualTo(early);
 
         Granting granting = (Granting) decide(new Proving(emergency(), CLOSED_AT, PAST)).next();
-        assertThat(NotRecovered.names(granting.plan().notRecovered())).containsExactly("b");
-        assertThat(NotRecovered.describe(granting.plan().notRecovered()))
+        assertThat(NotRecovered.names(granting.accepted().notRecovered())).containsExactly("b");
+        assertThat(NotRecovered.describe(granting.accepted().notRecovered()))
                 .contains("is missing PVC disk-b");
     }
 
@@ -159,15 +161,15 @@ class NotRecoveredTest extends FailoverScene {
                 .isInstanceOfSatisfying(
                         StoppingVms.class,
                         s ->
-                                assertThat(NotRecovered.names(s.plan().notRecovered()))
+                                assertThat(NotRecovered.names(s.accepted().notRecovered()))
                                         .containsExactly("hung"));
         world.source = side(Power.BETWEEN);
         assertThat(decide(over).next()).isInstanceOf(RollingBack.class);
     }
 
     @Test
-    void a_vm_left_behind_follows_with_its_own_proof_and_moves_no_other() {
-        FailoverPlan plan = plan().recalling(Set.of("vm"));
+    void an_unrecovered_vm_follows_with_its_own_proof_and_affects_no_other() {
+        AcceptedFailover accepted = accepted().recalling(Set.of("vm"));
         Ownership left =
                 AT_SOURCE
                         .close(
@@ -181,11 +183,12 @@ class NotRecoveredTest extends FailoverScene {
         world.ownership = left;
         world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
         world.target = new Side(true, List.of(vm("b", Power.UP, "")));
-        Ownership closed = written(decide(new Closing(plan, LATER)));
+        Ownership closed = written(decide(new Closing(accepted, LATER)));
         assertThat(closed)
-                .isEqualTo(left.recall(plan.lock(), plan.historyEntry(), plan.recalled()));
+                .isEqualTo(
+                        left.recall(accepted.lock(), accepted.historyEntry(), accepted.recalled()));
         world.ownership = closed;
-        assertThat(decide(new Closing(plan, LATER)).next())
+        assertThat(decide(new Closing(accepted, LATER)).next())
                 .as("its mark is from before")
                 .isInstanceOf(Closing.class);
         FencingToken claim = closed.fencingToken("prod", GROUP);
@@ -200,8 +203,8 @@ class NotRecoveredTest extends FailoverScene {
                                         Optional.of(claim),
                                         Optional.of(claim)),
                                 vm("b", Power.DOWN, "")));
-        assertThat(decide(new Closing(plan, LATER)).next()).isInstanceOf(StoppingVms.class);
-        Granting granting = new Granting(plan, CLOSED_AT, Rule.P, LATER);
+        assertThat(decide(new Closing(accepted, LATER)).next()).isInstanceOf(StoppingVms.class);
+        Granting granting = new Granting(accepted, CLOSED_AT, Rule.P, LATER);
         Ownership granted = written(decide(granting));
         assertThat(granted).isEqualTo(closed.recalled(Set.of("vm")));
         world.ownership = granted;
@@ -209,25 +212,25 @@ class NotRecoveredTest extends FailoverScene {
         world.ownership = closed;
         world.replication =
                 replication(with(sourceReport(), s -> role(s, Role.PRIMARY)), targetReport());
-        assertThat(decide(new Proving(plan, CLOSED_AT, PAST)).next())
+        assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f -> assertThat(f.why().message()).contains("still not recovered", "vm"));
     }
 
-    private static FailoverPlan emergency() {
-        return new FailoverPlan(
-                plan().uid(),
-                plan().name(),
-                plan().origin(),
-                plan().originName(),
+    private static AcceptedFailover emergency() {
+        return new AcceptedFailover(
+                accepted().uid(),
+                accepted().name(),
+                accepted().origin(),
+                accepted().originName(),
                 GROUP,
                 SOURCE,
                 TARGET,
-                FailoverPlan.Kind.EMERGENCY,
+                AcceptedFailover.Kind.EMERGENCY,
                 false,
                 NOW,
-                Limits.DEFAULT);
+                FailoverTimeouts.DEFAULT);
     }
 
     private static Ownership written(Decision decision) {

@@ -30,11 +30,11 @@ class ObstaclesTest extends PreflightScene {
         assertRefused("InsufficientCapacity", "leave vm-2 stopped");
 
         partial = "Allow";
-        assertThat(judge(new Pending(NOW.plusSeconds(1))))
+        assertThat(evaluate(new Pending(NOW.plusSeconds(1))))
                 .isInstanceOfSatisfying(
                         Closing.class,
                         closing ->
-                                assertThat(NotRecovered.describe(closing.plan().notRecovered()))
+                                assertThat(NotRecovered.describe(closing.accepted().notRecovered()))
                                         .contains(
                                                 "vm-2",
                                                 "cannot start on cluster2: no node has room"));

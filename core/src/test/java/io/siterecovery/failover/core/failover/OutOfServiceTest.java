@@ -6,14 +6,14 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
@@ -66,13 +66,13 @@ class OutOfServiceTest extends FailoverScene {
 
     @Test
     void a_heartbeat_or_a_connection_overrides_the_taint() {
-        SampleReplica justHeard = dead();
-        justHeard.heardAt = NOW.minusSeconds(9);
+        SampleReplica justReported = dead();
+        justReported.heardAt = NOW.minusSeconds(9);
         SampleReplica connected = new SampleReplica(TARGET, "n2", "n1");
         SampleReplica neighbour = new SampleReplica(SOURCE, "n3", "n1");
         for (Replication alive :
                 List.of(
-                        tainted(justHeard, n2),
+                        tainted(justReported, n2),
                         tainted(n1, connected),
                         tainted(n1, n2, neighbour))) {
             world.replication = alive;
@@ -91,7 +91,7 @@ class OutOfServiceTest extends FailoverScene {
     }
 
     @Test
-    void its_silence_means_nothing_while_no_agent_of_the_target_is_reporting() {
+    void missing_reports_prove_nothing_while_no_agent_of_the_target_is_reporting() {
         n2.heardAt = n1.heardAt;
         world.replication = tainted(n1, n2);
         assertThat(stops(Kind.EMERGENCY)).isFalse();
@@ -135,10 +135,10 @@ class OutOfServiceTest extends FailoverScene {
 
     @Test
     void it_neither_skips_a_target_node_nor_accepts_a_disk_that_may_be_old() {
-        SampleReplica silent = new SampleReplica(TARGET, "n5");
-        silent.heardAt = n1.heardAt;
-        assertThat(proof(tainted(n1, n2, silent), true, false).gaps()).isNotEmpty();
-        assertThat(proof(tainted(n1, n2, silent), true, true).gaps()).isEmpty();
+        SampleReplica notReporting = new SampleReplica(TARGET, "n5");
+        notReporting.heardAt = n1.heardAt;
+        assertThat(proof(tainted(n1, n2, notReporting), true, false).gaps()).isNotEmpty();
+        assertThat(proof(tainted(n1, n2, notReporting), true, true).gaps()).isEmpty();
 
         n2.disk = DiskState.CONSISTENT;
         n2.quorum = false;
@@ -196,19 +196,19 @@ class OutOfServiceTest extends FailoverScene {
                         NOW));
     }
 
-    private static FailoverPlan of(Kind kind) {
-        FailoverPlan plan = plan();
-        return new FailoverPlan(
-                plan.uid(),
-                plan.name(),
-                plan.origin(),
-                plan.originName(),
+    private static AcceptedFailover of(Kind kind) {
+        AcceptedFailover accepted = accepted();
+        return new AcceptedFailover(
+                accepted.uid(),
+                accepted.name(),
+                accepted.origin(),
+                accepted.originName(),
                 GROUP,
                 SOURCE,
                 TARGET,
                 kind,
                 false,
                 NOW,
-                plan.limits());
+                accepted.limits());
     }
 }

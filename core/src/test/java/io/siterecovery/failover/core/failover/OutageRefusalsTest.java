@@ -66,14 +66,14 @@ class OutageRefusalsTest {
                         Optional.of(SITE),
                         Map.of(SITE, Optional.of(site)),
                         Taints.NONE,
-                        Limits.DEFAULT);
+                        FailoverTimeouts.DEFAULT);
         FailoverSpec spec =
                 new FailoverSpec("shop", null, "dr", "planned", false, null, dryRun, false);
-        FailoverRequest order =
+        FailoverRequest request =
                 new FailoverRequest("uid", "name", "quorum/dr-prod", "name", NOW, spec, false);
         Pending pending = new Pending(preflight.endsWith("Late") ? NOW.minusSeconds(1) : NOW);
-        FailoverPlan plan =
-                new FailoverPlan(
+        AcceptedFailover accepted =
+                new AcceptedFailover(
                         "uid",
                         "name",
                         "quorum/dr-prod",
@@ -81,18 +81,18 @@ class OutageRefusalsTest {
                         new GroupId("production", "shop"),
                         new ClusterId("cluster1"),
                         SITE,
-                        order.kind(),
+                        request.kind(),
                         false,
                         NOW,
-                        Limits.DEFAULT);
-        FailoverState judged =
+                        FailoverTimeouts.DEFAULT);
+        FailoverState evaluated =
                 switch (preflight) {
                     case "Pending" -> pending;
-                    case "Accepted", "AcceptedLate" -> new FailoverState.Closing(plan, NOW);
+                    case "Accepted", "AcceptedLate" -> new FailoverState.Closing(accepted, NOW);
                     default -> new Failed(new Refusal(preflight, "why"), false);
                 };
 
-        FailoverState next = OutageRefusals.explain(pending, judged, order, observed, "prod");
+        FailoverState next = OutageRefusals.explain(pending, evaluated, request, observed, "prod");
 
         assertThat(
                         next instanceof Failed failed

@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -73,7 +73,7 @@ final class PossibleObservations {
 
     private static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     private static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+            AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
 
     /** Held by the target, with the VM left behind. */
     private static final Ownership BEHIND =
@@ -98,10 +98,10 @@ final class PossibleObservations {
                     CLOSED.grant(SOURCE),
                     Ownership.unclaimed().takenBy("us").ownedBy(TARGET),
                     AT_SOURCE.lockedBy(
-                            plan().lock(),
-                            new HistoryEntry(plan().origin(), plan().originName(), "y")),
+                            accepted().lock(),
+                            new HistoryEntry(accepted().origin(), accepted().originName(), "y")),
                     BEHIND.release(),
-                    BEHIND.recall(plan().lock(), plan().historyEntry(), Set.of("vm")));
+                    BEHIND.recall(accepted().lock(), accepted().historyEntry(), Set.of("vm")));
 
     private static final List<Health> HEALTHS =
             List.of(

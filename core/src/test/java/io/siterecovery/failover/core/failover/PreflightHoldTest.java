@@ -16,17 +16,17 @@ class PreflightHoldTest extends PreflightScene {
     @BeforeEach
     void the_group_is_held() {
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST);
-        lockGivesWay = true;
+        lockYields = true;
         source = DOWN;
         type = "emergency";
     }
 
     @Test
     void an_emergency_queues_for_the_lock_and_its_dry_run_passes() {
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(Pending.class, p -> assertThat(p.queued()).isTrue());
         dryRun = true;
-        assertThat(judge()).isInstanceOf(DryRunPassed.class);
+        assertThat(evaluate()).isInstanceOf(DryRunPassed.class);
     }
 
     @Test

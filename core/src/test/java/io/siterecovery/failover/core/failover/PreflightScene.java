@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -64,7 +64,7 @@ abstract class PreflightScene {
     String type = "planned";
     boolean dryRun;
     boolean cancel;
-    Instant orderedAt = NOW;
+    Instant requestedAt = NOW;
     Optional<Subject> subject = Optional.empty();
     boolean worldKnown = true;
     boolean copying;
@@ -76,7 +76,7 @@ abstract class PreflightScene {
     Optional<String> frozen = Optional.empty();
 
     boolean restored;
-    boolean lockGivesWay;
+    boolean lockYields;
     Replication replication = replication(sourceReport(), targetReport());
     StopObstacles stuck = StopObstacles.NOTHING;
     List<Obstacle> obstacles = List.of();
@@ -88,7 +88,7 @@ abstract class PreflightScene {
     }
 
     void assertRefused(String reason, String... words) {
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f -> {
@@ -99,27 +99,27 @@ abstract class PreflightScene {
 
     void assertWaitsThenRefused(String reason) {
         Pending early = new Pending(NOW.plusSeconds(1));
-        assertThat(judge(early)).isEqualTo(early);
-        assertThat(judge(new Pending(NOW.minusSeconds(1))))
+        assertThat(evaluate(early)).isEqualTo(early);
+        assertThat(evaluate(new Pending(NOW.minusSeconds(1))))
                 .isInstanceOfSatisfying(
                         Failed.class, f -> assertThat(f.why().reason()).isEqualTo(reason));
     }
 
-    FailoverState judge() {
-        return judge(new Pending(NOW.plusSeconds(1)));
+    FailoverState evaluate() {
+        return evaluate(new Pending(NOW.plusSeconds(1)));
     }
 
-    FailoverState judge(Pending pending) {
+    FailoverState evaluate(Pending pending) {
         return Preflight.evaluate(pending, request(), preflightInput());
     }
 
     FailoverRequest request() {
         return new FailoverRequest(
-                plan().uid(),
-                plan().name(),
-                plan().origin(),
-                plan().originName(),
-                orderedAt,
+                accepted().uid(),
+                accepted().name(),
+                accepted().origin(),
+                accepted().originName(),
+                requestedAt,
                 new FailoverSpec(
                         GROUP.name(),
                         null,
@@ -141,10 +141,10 @@ abstract class PreflightScene {
                 Optional.of(wanted),
                 Map.of(SOURCE, diagnosis(SOURCE), TARGET, diagnosis(TARGET)),
                 taints,
-                Limits.DEFAULT,
+                FailoverTimeouts.DEFAULT,
                 crowded,
                 leaving,
-                lockGivesWay);
+                lockYields);
     }
 
     private Optional<Diagnosis> diagnosis(ClusterId site) {

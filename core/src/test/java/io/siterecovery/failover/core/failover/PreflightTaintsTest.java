@@ -34,14 +34,14 @@ class PreflightTaintsTest extends PreflightScene {
         dryRun = true;
         assertRefused("UnsafeToRemoveTaints", "Conflicting PGs: db, x/y");
         force = true;
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         DryRunPassed.class,
                         r ->
                                 assertThat(r.remarks().getFirst())
                                         .contains("t on n2 would be removed", "db, x/y"));
         dryRun = false;
-        assertThat(judge()).isInstanceOf(Closing.class);
+        assertThat(evaluate()).isInstanceOf(Closing.class);
     }
 
     @Test
@@ -67,9 +67,9 @@ class PreflightTaintsTest extends PreflightScene {
         taints = Taints.observed(List.of(new NodeTaint("n2", "t")));
         assertWaitsThenRefused("TaintsNotChecked");
         tainted(AffectedGroups.NONE);
-        assertThat(judge()).isInstanceOf(Closing.class);
+        assertThat(evaluate()).isInstanceOf(Closing.class);
         dryRun = true;
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         DryRunPassed.class,
                         r ->

@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class PreflightTest extends PreflightScene {
 
     @Test
-    void an_order_that_a_backup_brings_back_without_its_status_moves_nothing() {
+    void a_request_restored_from_a_backup_without_its_status_changes_nothing() {
         restored = true;
         assertRefused("Stale", "create a new Failover");
     }
@@ -44,19 +44,19 @@ class PreflightTest extends PreflightScene {
 
     @Test
     void accepts_what_can_be_moved() {
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         Closing.class,
                         c -> {
-                            assertThat(c.plan().source()).isEqualTo(SOURCE);
-                            assertThat(c.plan().target()).isEqualTo(TARGET);
+                            assertThat(c.accepted().source()).isEqualTo(SOURCE);
+                            assertThat(c.accepted().target()).isEqualTo(TARGET);
                         });
     }
 
     @Test
     void a_dry_run_says_what_would_be_and_leads_to_no_step() {
         dryRun = true;
-        assertThat(judge()).isInstanceOf(DryRunPassed.class);
+        assertThat(evaluate()).isInstanceOf(DryRunPassed.class);
         health = new Health(State.DEGRADED, "volume disk-1: SyncTarget");
         missing = List.of(lacks("vm", "PVC disk-2"));
         failure = Optional.of("VM vm-3 does not exist");
@@ -71,14 +71,14 @@ class PreflightTest extends PreflightScene {
     }
 
     @Test
-    void a_mistyped_name_is_told_with_the_command_that_corrects_it() {
+    void a_mistyped_name_is_reported_with_the_command_that_corrects_it() {
         missing = List.of(new MissingPrerequisite(Optional.of("wbe"), "VM wbe", true));
         health = new Health(State.DEGRADED, "disk ? of VM wbe");
         failure = Optional.of("VM wbe does not exist");
         assertRefused(
                 "GroupFailed",
                 "neither site has a VM named wbe; correct or remove the name with kubectl edit pg web-tier -n production");
-        Failed refused = (Failed) judge();
+        Failed refused = (Failed) evaluate();
         assertThat(refused.why().next()).containsOnlyOnce("kubectl describe");
     }
 
@@ -88,12 +88,12 @@ class PreflightTest extends PreflightScene {
         target = both(Power.DOWN);
         missing = List.of(new MissingPrerequisite(Optional.of("vm-2"), "VM vm-2", true));
         copying = true;
-        assertThat(judge())
+        assertThat(evaluate())
                 .as("what exists nowhere is not waited for")
                 .isInstanceOfSatisfying(
                         Closing.class,
                         c ->
-                                assertThat(c.plan().notRecovered())
+                                assertThat(c.accepted().notRecovered())
                                         .singleElement()
                                         .satisfies(
                                                 l -> {
@@ -105,10 +105,10 @@ class PreflightTest extends PreflightScene {
                                                 }));
         missing = List.of(lacks("vm-2", "PVC disk-2"));
         Pending early = new Pending(NOW.plusSeconds(1));
-        assertThat(judge(early)).as("it may still be copied").isEqualTo(early);
+        assertThat(evaluate(early)).as("it may still be copied").isEqualTo(early);
         copying = false;
         dryRun = true;
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         DryRunPassed.class,
                         r ->
@@ -139,12 +139,12 @@ class PreflightTest extends PreflightScene {
         partial = "Refuse";
         assertRefused("DefinitionsMissing", "PVC disk-2");
         partial = "Allow";
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         Closing.class,
                         c -> {
-                            assertThat(c.plan().isEmergency()).isFalse();
-                            assertThat(NotRecovered.names(c.plan().notRecovered()))
+                            assertThat(c.accepted().isEmergency()).isFalse();
+                            assertThat(NotRecovered.names(c.accepted().notRecovered()))
                                     .containsExactly("vm-2");
                         });
         refused = Optional.of("cordoned");
@@ -152,7 +152,7 @@ class PreflightTest extends PreflightScene {
     }
 
     @Test
-    void an_order_to_where_the_group_is_fetches_whom_it_left_behind() {
+    void a_request_for_the_active_site_recovers_the_unrecovered_vms() {
         ownership =
                 AT_SOURCE
                         .close(SOURCE, TARGET, OTHER, PAST)
@@ -163,35 +163,35 @@ class PreflightTest extends PreflightScene {
         missing = List.of(lacks("vm-2", "PVC disk-2"));
         assertRefused("DefinitionsMissing", "PVC disk-2");
         missing = List.of();
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
                         Closing.class,
                         c -> {
-                            assertThat(c.plan().source()).isEqualTo(SOURCE);
-                            assertThat(c.plan().recalled()).containsExactly("vm-2");
+                            assertThat(c.accepted().source()).isEqualTo(SOURCE);
+                            assertThat(c.accepted().recalled()).containsExactly("vm-2");
                         });
         missing = List.of(lacks("vm-2", "PVC disk-2"));
         target = side(Power.DOWN);
-        assertThat(judge())
+        assertThat(evaluate())
                 .as("another one does not run")
                 .isInstanceOfSatisfying(
-                        StartingVms.class, s -> assertThat(s.plan().isRecall()).isFalse());
+                        StartingVms.class, s -> assertThat(s.accepted().isRecall()).isFalse());
     }
 
     @Test
-    void a_group_that_is_still_being_copied_is_told_how_long() {
+    void a_group_in_its_initial_sync_gets_the_remaining_time() {
         Resync resync = new Resync(3L << 29, Optional.of(Duration.ofSeconds(40)));
         health = new Health(State.DEGRADED, "volume disk-1: SyncTarget", Optional.of(resync));
         assertRefused("Reprotecting", "volume disk-1", "1.5 GiB left, about 40 s");
     }
 
     @Test
-    void a_silent_site_hides_nothing_of_what_else_is_found() {
+    void an_unreachable_site_does_not_hide_other_problems() {
         target = SILENT;
         missing = List.of(lacks("vm", "PVC disk-2"));
         health = new Health(State.DEGRADED, "volume disk-1: Connecting");
         assertWaitsThenRefused("NotAnswering");
-        assertThat(judge(new Pending(NOW.minusSeconds(1))))
+        assertThat(evaluate(new Pending(NOW.minusSeconds(1))))
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f ->
@@ -211,21 +211,21 @@ class PreflightTest extends PreflightScene {
         subject = Optional.of(new Subject.Ambiguous(List.of(GROUP, new GroupId("b", "web-tier"))));
         assertRefused("AmbiguousGroup", GROUP.toString(), "b/web-tier");
         subject = Optional.empty();
-        orderedAt = NOW.minusSeconds(301);
+        requestedAt = NOW.minusSeconds(301);
         assertRefused("Stale", "create a new Failover");
-        orderedAt = NOW;
+        requestedAt = NOW;
         cancel = true;
         assertRefused("Cancelled", "nothing was changed");
     }
 
     @Test
-    void a_lock_is_named_by_who_holds_it() {
+    void a_refusal_names_the_owner_of_the_lock() {
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST);
         assertRefused("LockHeld", "failover-controller-other (Failover production/other)");
     }
 
     @Test
-    void a_frozen_group_is_moved_by_no_kind_of_order() {
+    void a_frozen_group_refuses_every_kind_of_failover() {
         frozen = Optional.of("vm carries prod/web/99/1");
         for (String each : List.of("planned", "emergency")) {
             type = each;
@@ -237,7 +237,7 @@ class PreflightTest extends PreflightScene {
     @Test
     void a_name_is_not_carried_out_twice() {
         HistoryEntry before =
-                new HistoryEntry(plan().origin(), plan().originName(), "an-earlier-uid");
+                new HistoryEntry(accepted().origin(), accepted().originName(), "an-earlier-uid");
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, before).grant(TARGET).release();
         assertRefused("NameUsed", "use another name");
     }
@@ -247,9 +247,9 @@ class PreflightTest extends PreflightScene {
         wanted = SOURCE;
         assertRefused("AlreadyThere", "is already running on");
         source = side(Power.BETWEEN);
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
-                        StartingVms.class, s -> assertThat(s.plan().isRetry()).isTrue());
+                        StartingVms.class, s -> assertThat(s.accepted().isRetry()).isTrue());
         source = SILENT;
         assertWaitsThenRefused("NotAnswering");
     }

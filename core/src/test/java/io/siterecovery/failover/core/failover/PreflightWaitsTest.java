@@ -28,30 +28,30 @@ class PreflightWaitsTest extends PreflightScene {
     @Test
     void one_too_many_waits_and_an_emergency_does_not() {
         crowded = Optional.of("2 failovers are under way");
-        assertThat(judge()).isInstanceOf(Pending.class);
+        assertThat(evaluate()).isInstanceOf(Pending.class);
         dryRun = true;
-        assertThat(judge()).isInstanceOf(DryRunPassed.class);
+        assertThat(evaluate()).isInstanceOf(DryRunPassed.class);
         dryRun = false;
         type = "emergency";
         force = true;
-        FailoverState emergency = judge();
+        FailoverState emergency = evaluate();
         crowded = Optional.empty();
-        assertThat(emergency).isEqualTo(judge());
+        assertThat(emergency).isEqualTo(evaluate());
     }
 
     @Test
-    void a_queued_order_does_not_become_stale_while_it_is_checked() {
+    void a_queued_request_does_not_become_stale_while_it_is_checked() {
         crowded = Optional.of("2 failovers are under way");
-        FailoverState queued = judge(new Pending(NOW.minusSeconds(1)));
+        FailoverState queued = evaluate(new Pending(NOW.minusSeconds(1)));
         assertThat(queued)
                 .isInstanceOfSatisfying(Pending.class, p -> assertThat(p.queued()).isTrue());
-        orderedAt = NOW.minus(Duration.ofHours(1));
-        assertThat(judge((Pending) queued)).isEqualTo(queued);
-        assertThat(judge(new Pending(NOW.plusSeconds(20), true)))
+        requestedAt = NOW.minus(Duration.ofHours(1));
+        assertThat(evaluate((Pending) queued)).isEqualTo(queued);
+        assertThat(evaluate(new Pending(NOW.plusSeconds(20), true)))
                 .isEqualTo(new Pending(((Pending) queued).deadline(), true));
         crowded = Optional.empty();
-        assertThat(judge((Pending) queued)).isInstanceOf(Closing.class);
-        assertThat(judge(new Pending(NOW.minusSeconds(60), true)))
+        assertThat(evaluate((Pending) queued)).isInstanceOf(Closing.class);
+        assertThat(evaluate(new Pending(NOW.minusSeconds(60), true)))
                 .isInstanceOfSatisfying(
                         Failed.class, f -> assertThat(f.why().reason()).isEqualTo("Stale"));
     }
@@ -95,12 +95,12 @@ class PreflightWaitsTest extends PreflightScene {
         leaving = Optional.of("Failover other has ended");
         for (String each : List.of("planned", "emergency")) {
             type = each;
-            assertThat(judge(new Pending(NOW.minusSeconds(1)))).isInstanceOf(Pending.class);
+            assertThat(evaluate(new Pending(NOW.minusSeconds(1)))).isInstanceOf(Pending.class);
         }
     }
 
     @Test
-    void an_emergency_waits_for_the_lock_of_what_ends_since_its_site_is_silent() {
+    void an_emergency_waits_for_the_lock_of_an_operation_that_its_unreachable_site_ends() {
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST);
         type = "emergency";
         assertRefused("LockHeld", "production/other");
@@ -112,7 +112,7 @@ class PreflightWaitsTest extends PreflightScene {
 
     /** On the worst day a user must not wait for an answer that is known. */
     @Test
-    void an_order_that_a_lost_site_makes_impossible_is_refused_at_once_with_the_one_that_helps() {
+    void a_request_that_a_lost_site_makes_impossible_is_refused_at_once_with_an_alternative() {
         String emergency = "run: pgctl failover web-tier -n production --to cluster2 --emergency";
         source = SILENT;
         lost = Set.of(SOURCE);
@@ -132,7 +132,7 @@ class PreflightWaitsTest extends PreflightScene {
     }
 
     @Test
-    void a_target_that_answers_and_cannot_be_read_is_not_called_silent() {
+    void a_reachable_target_that_cannot_be_read_is_not_reported_as_unreachable() {
         Diagnosis observed =
                 new Diagnosis(
                         TARGET,
@@ -182,7 +182,7 @@ class PreflightWaitsTest extends PreflightScene {
             assertRefused("HostLost", "--emergency --force");
         }
         force = true;
-        assertThat(judge()).isInstanceOf(Closing.class);
+        assertThat(evaluate()).isInstanceOf(Closing.class);
     }
 
     @Test
@@ -192,11 +192,11 @@ class PreflightWaitsTest extends PreflightScene {
         stuck = lostHost(true);
         assertRefused("HostLost", "because node n1 is unreachable");
         type = "emergency";
-        assertThat(judge())
+        assertThat(evaluate())
                 .isInstanceOfSatisfying(
-                        Closing.class, c -> assertThat(c.plan().isConfirmed()).isFalse());
+                        Closing.class, c -> assertThat(c.accepted().isConfirmed()).isFalse());
         dryRun = true;
-        assertThat(((DryRunPassed) judge()).remarks())
+        assertThat(((DryRunPassed) evaluate()).remarks())
                 .contains(
                         "these node problems would be overridden: n1 has the taint node.kubernetes.io/out-of-service");
 
@@ -226,7 +226,7 @@ class PreflightWaitsTest extends PreflightScene {
     }
 
     private String refusal() {
-        return judge(new Pending(NOW.minusSeconds(1))) instanceof Failed failed
+        return evaluate(new Pending(NOW.minusSeconds(1))) instanceof Failed failed
                 ? failed.why().message()
                 : "";
     }

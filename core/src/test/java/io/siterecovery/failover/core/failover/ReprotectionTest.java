@@ -69,7 +69,7 @@ class ReprotectionTest {
 
     @Test
     void the_winner_connects_only_after_the_loser_is_set_to_discard() {
-        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).isEqualTo(PENDING);
         assertThat(commands())
                 .singleElement()
                 .satisfies(
@@ -87,12 +87,12 @@ class ReprotectionTest {
                 .containsExactly("on n2: drbdadm connect pvc-1:n1");
 
         winner.to("n1").connection = CONNECTING;
-        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).isEqualTo(PENDING);
         assertRefused(new Pending(NOW.minusSeconds(1)), "NotConnected");
 
         loser = new SampleReplica(SOURCE, "n1", "n2");
         winner = new SampleReplica(TARGET, "n2", "n1");
-        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+        assertThat(evaluate(PENDING)).isInstanceOf(Completed.class);
     }
 
     @Test
@@ -104,14 +104,14 @@ class ReprotectionTest {
         winner = new SampleReplica(TARGET, "n2", "n1");
         loser.to("n3").down(STAND_ALONE).client = true;
         loser.to("n4").down(STAND_ALONE);
-        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).isEqualTo(PENDING);
         assertThat(commands())
                 .as("n4 has a disk, of which nothing is known")
                 .extracting(DrbdCommand::text)
                 .containsExactly("on n1: drbdadm connect pvc-1:n3");
 
         loser.to("n3").connection = CONNECTING;
-        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+        assertThat(evaluate(PENDING)).isInstanceOf(Completed.class);
     }
 
     /** An agent runs one action at a time, so the disks can be connected before its last link. */
@@ -121,15 +121,15 @@ class ReprotectionTest {
         winner = new SampleReplica(TARGET, "n2", "n1", "n3");
         SampleReplica formerPrimary = disklessNode("n3", "n1", "n2");
         formerPrimary.to("n4").down(STAND_ALONE).client = true;
-        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).isEqualTo(PENDING);
         assertThat(commands())
                 .extracting(DrbdCommand::text)
                 .containsExactly("on n3: drbdadm connect pvc-1:n4");
-        assertThat(((Failed) judge(new Pending(NOW.minusSeconds(1)))).why().message())
+        assertThat(((Failed) evaluate(new Pending(NOW.minusSeconds(1)))).why().message())
                 .contains("the connection from n3 to n4 is StandAlone");
 
         formerPrimary.to("n4").connection = CONNECTING;
-        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+        assertThat(evaluate(PENDING)).isInstanceOf(Completed.class);
     }
 
     @Test
@@ -139,13 +139,13 @@ class ReprotectionTest {
         disklessNode("n3").to("n4").down(STAND_ALONE);
         SampleReplica other = disklessNode("n4");
         other.to("n3").down(CONNECTING);
-        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).isEqualTo(PENDING);
         assertThat(commands())
                 .extracting(DrbdCommand::text)
                 .containsExactly("on n3: drbdadm connect pvc-1:n4");
 
         other.heardAt = NOW.minusSeconds(60);
-        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+        assertThat(evaluate(PENDING)).isInstanceOf(Completed.class);
     }
 
     /** A diskless Primary stays connected to a disk whose data it does not use. */
@@ -213,14 +213,14 @@ class ReprotectionTest {
         assertRefused(PENDING, "ManualActionRequired");
         winner.actions = AgentActions.ENABLED;
         winner.to("n1").generation = null;
-        assertThat(judge(PENDING)).as("the agent may still be reading them").isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).as("the agent may still be reading them").isEqualTo(PENDING);
         assertRefused(new Pending(NOW.minusSeconds(1)), "ManualActionRequired");
     }
 
     @Test
     void nothing_is_requested_in_a_dry_run_during_a_failover_or_for_a_frozen_group() {
         dryRun = true;
-        assertThat(judge(PENDING)).isInstanceOf(DryRunPassed.class);
+        assertThat(evaluate(PENDING)).isInstanceOf(DryRunPassed.class);
         assertThat(commands()).isEmpty();
         dryRun = false;
         frozen = Optional.of("vm carries a later fencing token");
@@ -245,34 +245,34 @@ class ReprotectionTest {
                                 .differences(TARGET)
                                 .getFirst()
                                 .id());
-        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(evaluate(PENDING)).isEqualTo(PENDING);
         assertThat(commands())
                 .extracting(DrbdCommand::text)
                 .containsExactly("on n2: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n1");
         assertThat(commands().getFirst().expected().approvedBytes()).isEqualTo(4096);
-        assertThat(((Failed) judge(new Pending(NOW.minusSeconds(1)))).why().reason())
+        assertThat(((Failed) evaluate(new Pending(NOW.minusSeconds(1)))).why().reason())
                 .isEqualTo("ManualActionRequired");
 
         winner.to("n1").outOfSync = 8192;
         assertRefused(PENDING, "ApprovalNeeded");
         winner.to("n1").replication = ReplicationState.SYNC_SOURCE;
-        assertThat(judge(PENDING)).isInstanceOf(FailoverState.Completed.class);
+        assertThat(evaluate(PENDING)).isInstanceOf(FailoverState.Completed.class);
     }
 
     private void assertRefused(Pending pending, String reason) {
-        assertThat(((Failed) judge(pending)).why().reason()).isEqualTo(reason);
+        assertThat(((Failed) evaluate(pending)).why().reason()).isEqualTo(reason);
         assertThat(commands()).isEmpty();
     }
 
-    private FailoverState judge(Pending pending) {
-        return Preflight.evaluate(pending, order(), seen());
+    private FailoverState evaluate(Pending pending) {
+        return Preflight.evaluate(pending, request(), observed());
     }
 
     private List<DrbdCommand> commands() {
-        return Reprotection.commands(order(), seen());
+        return Reprotection.commands(request(), observed());
     }
 
-    private FailoverRequest order() {
+    private FailoverRequest request() {
         FailoverSpec spec =
                 new FailoverSpec(
                         GROUP.name(),
@@ -288,7 +288,7 @@ class ReprotectionTest {
         return new FailoverRequest("uid-1", "repair", "cluster2/production", "repair", NOW, spec);
     }
 
-    private Preflight.Observed seen() {
+    private Preflight.Observed observed() {
         ObservedGroup group =
                 new ObservedGroup(
                         Optional.of(ownership),
@@ -312,6 +312,6 @@ class ReprotectionTest {
                 Optional.of(kept),
                 Map.of(),
                 Taints.NONE,
-                Limits.DEFAULT);
+                FailoverTimeouts.DEFAULT);
     }
 }

@@ -12,7 +12,7 @@ class SimilarNamesTest {
             List.of("production-app", "web-tier", "web-tier-2", "database", "web");
 
     @Test
-    void a_few_wrong_letters_lead_to_the_name_that_was_meant() {
+    void a_typo_suggests_the_intended_name() {
         assertThat(similar("web-teir")).containsExactly("web-tier");
         assertThat(similar("web_tier")).containsExactly("web-tier");
         assertThat(similar("prodution-app")).containsExactly("production-app");

@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.failover;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -39,7 +39,8 @@ class StaleViewTest extends FailoverScene {
     void the_ownership_is_read_before_it_fails_a_failover(
             String step, String lock, boolean frozen, int secondsLeft, boolean reads) {
         Ownership ofAnother =
-                AT_SOURCE.lockedBy(new Ownership.Lock("other-uid", "other"), plan().historyEntry());
+                AT_SOURCE.lockedBy(
+                        new Ownership.Lock("other-uid", "other"), accepted().historyEntry());
         Optional<ObservedOwnership> cached =
                 Optional.ofNullable(
                                 Map.of("ours", CLOSED, "free", AT_SOURCE, "another", ofAnother)
@@ -82,11 +83,13 @@ class StaleViewTest extends FailoverScene {
     private static Active state(String step, int secondsLeft) {
         Instant deadline = NOW.plusSeconds(secondsLeft);
         return switch (step) {
-            case "Closing" -> new Closing(plan(), deadline);
-            case "Proving" -> new Proving(plan(), CLOSED_AT, deadline);
+            case "Closing" -> new Closing(accepted(), deadline);
+            case "Proving" -> new Proving(accepted(), CLOSED_AT, deadline);
             case "RollingBack" ->
                     new RollingBack(
-                            plan(), new Refusal(new RequestCause.CancelledBeforeStart()), deadline);
+                            accepted(),
+                            new Refusal(new RequestCause.CancelledBeforeStart()),
+                            deadline);
             default -> throw new IllegalArgumentException(step);
         };
     }

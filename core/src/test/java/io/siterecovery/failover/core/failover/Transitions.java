@@ -5,12 +5,12 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.SiteHealth;
-import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -34,7 +34,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.SourceInspection;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
 import java.time.Instant;
@@ -76,29 +76,29 @@ final class Transitions {
 
     private void explore() {
         orders();
-        for (FailoverPlan plan :
+        for (AcceptedFailover accepted :
                 List.of(
-                        plan(),
+                        accepted(),
                         ordered(TARGET, Kind.PLANNED),
                         ordered(SOURCE, Kind.EMERGENCY),
                         ordered(SOURCE, Kind.CONFIRMED_EMERGENCY),
-                        plan().recalling(Set.of("vm")))) {
+                        accepted().recalling(Set.of("vm")))) {
             for (Instant deadline : List.of(PAST, LATER)) {
-                states(plan, deadline).parallelStream().forEach(this::observations);
+                states(accepted, deadline).parallelStream().forEach(this::observations);
             }
         }
     }
 
-    private static List<Active> states(FailoverPlan plan, Instant deadline) {
+    private static List<Active> states(AcceptedFailover accepted, Instant deadline) {
         return List.of(
-                new Closing(plan, deadline),
-                new StoppingVms(plan, deadline),
-                new Proving(plan, CLOSED_AT, deadline),
-                new AwaitingOperator(plan, CLOSED_AT, List.of("x"), deadline),
-                new Granting(plan, CLOSED_AT, Rule.P, deadline),
-                new RemovingTaints(plan, TaintRemovalPlan.until(deadline)),
-                new StartingVms(plan, deadline),
-                new RollingBack(plan, new Refusal("no active site", ""), deadline));
+                new Closing(accepted, deadline),
+                new StoppingVms(accepted, deadline),
+                new Proving(accepted, CLOSED_AT, deadline),
+                new AwaitingOperator(accepted, CLOSED_AT, List.of("x"), deadline),
+                new Granting(accepted, CLOSED_AT, Rule.P, deadline),
+                new RemovingTaints(accepted, TaintRemovalRecord.until(deadline)),
+                new StartingVms(accepted, deadline),
+                new RollingBack(accepted, new Refusal("no active site", ""), deadline));
     }
 
     private void orders() {
@@ -106,8 +106,8 @@ final class Transitions {
             for (boolean force : EITHER) {
                 for (boolean dryRun : EITHER) {
                     for (boolean cancel : EITHER) {
-                        for (Instant orderedAt : List.of(NOW, NOW.minusSeconds(3600))) {
-                            seen(order(type, force, dryRun, cancel, orderedAt));
+                        for (Instant requestedAt : List.of(NOW, NOW.minusSeconds(3600))) {
+                            observed(request(type, force, dryRun, cancel, requestedAt));
                         }
                     }
                 }
@@ -115,58 +115,66 @@ final class Transitions {
         }
     }
 
-    private void seen(FailoverRequest order) {
+    private void observed(FailoverRequest request) {
         for (Instant deadline : List.of(PAST, LATER)) {
             Pending pending = new Pending(deadline);
             for (Optional<ClusterId> target :
                     List.of(Optional.of(TARGET), Optional.<ClusterId>empty())) {
                 for (boolean known : EITHER) {
-                    judge(pending, order, target, known, new Subject.Unknown());
-                    judge(pending, order, target, known, new Subject.Ambiguous(List.of(GROUP)));
+                    evaluate(pending, request, target, known, new Subject.Unknown());
+                    evaluate(
+                            pending, request, target, known, new Subject.Ambiguous(List.of(GROUP)));
                 }
                 for (Ownership ownership : PossibleObservations.OWNERSHIPS) {
                     PossibleObservations.groups(ownership)
-                            .forEach(s -> judge(pending, order, target, true, s));
-                    if (order.isEmergency()) {
+                            .forEach(s -> evaluate(pending, request, target, true, s));
+                    if (request.isEmergency()) {
                         PossibleObservations.emergencies(ownership)
-                                .forEach(s -> judge(pending, order, target, true, s));
+                                .forEach(s -> evaluate(pending, request, target, true, s));
                     }
                 }
             }
         }
     }
 
-    private void judge(
+    private void evaluate(
             Pending pending,
-            FailoverRequest order,
+            FailoverRequest request,
             Optional<ClusterId> target,
             boolean worldKnown,
             Subject subject) {
-        for (Optional<Diagnosis> source : order.isEmergency() ? DIAGNOSES : UNDIAGNOSED) {
+        for (Optional<Diagnosis> source : request.isEmergency() ? DIAGNOSES : UNDIAGNOSED) {
             Map<ClusterId, Optional<Diagnosis>> clusters =
                     Map.of(SOURCE, source, TARGET, Optional.empty());
             FailoverState open =
-                    judge(pending, order, target, worldKnown, subject, clusters, Taints.NONE);
+                    evaluate(pending, request, target, worldKnown, subject, clusters, Taints.NONE);
             if (!(open instanceof Pending || open instanceof Failed)) {
                 for (Taints taints : PossibleObservations.TAINTS) {
-                    judge(pending, order, target, worldKnown, subject, clusters, taints);
+                    evaluate(pending, request, target, worldKnown, subject, clusters, taints);
                 }
-                crowded(pending, order, target, subject, clusters);
+                crowded(pending, request, target, subject, clusters);
             }
         }
     }
 
-    private FailoverState judge(
+    private FailoverState evaluate(
             Pending pending,
-            FailoverRequest order,
+            FailoverRequest request,
             Optional<ClusterId> target,
             boolean worldKnown,
             Subject subject,
             Map<ClusterId, Optional<Diagnosis>> clusters,
             Taints taints) {
         Observed observed =
-                new Observed(NOW, worldKnown, subject, target, clusters, taints, Limits.DEFAULT);
-        FailoverState next = Preflight.evaluate(pending, order, observed);
+                new Observed(
+                        NOW,
+                        worldKnown,
+                        subject,
+                        target,
+                        clusters,
+                        taints,
+                        FailoverTimeouts.DEFAULT);
+        FailoverState next = Preflight.evaluate(pending, request, observed);
         way(pending, next);
         return next;
     }
@@ -174,7 +182,7 @@ final class Transitions {
     /** The deployment has reached its limit of concurrent failovers. */
     private void crowded(
             Pending pending,
-            FailoverRequest order,
+            FailoverRequest request,
             Optional<ClusterId> target,
             Subject subject,
             Map<ClusterId, Optional<Diagnosis>> clusters) {
@@ -186,11 +194,11 @@ final class Transitions {
                         target,
                         clusters,
                         Taints.NONE,
-                        Limits.DEFAULT,
+                        FailoverTimeouts.DEFAULT,
                         Optional.of("5 are under way"),
                         Optional.empty(),
                         false);
-        way(pending, Preflight.evaluate(pending, order, observed));
+        way(pending, Preflight.evaluate(pending, request, observed));
     }
 
     private void observations(Active state) {
@@ -303,35 +311,35 @@ final class Transitions {
         }
     }
 
-    private static FailoverRequest order(
-            String type, boolean force, boolean dryRun, boolean cancel, Instant orderedAt) {
+    private static FailoverRequest request(
+            String type, boolean force, boolean dryRun, boolean cancel, Instant requestedAt) {
         return new FailoverRequest(
-                plan().uid(),
-                plan().name(),
-                plan().origin(),
-                plan().originName(),
-                orderedAt,
+                accepted().uid(),
+                accepted().name(),
+                accepted().origin(),
+                accepted().originName(),
+                requestedAt,
                 new FailoverSpec(
                         GROUP.name(), null, TARGET.name(), type, force, null, dryRun, cancel));
     }
 
-    private static Optional<Diagnosis> diagnosis(SiteHealth verdict, boolean confirmed) {
-        return Optional.of(new Diagnosis(SOURCE, verdict, confirmed, NOW, NOW, List.of()));
+    private static Optional<Diagnosis> diagnosis(SiteHealth health, boolean confirmed) {
+        return Optional.of(new Diagnosis(SOURCE, health, confirmed, NOW, NOW, List.of()));
     }
 
-    private static FailoverPlan ordered(ClusterId source, Kind kind) {
-        FailoverPlan plan = plan();
-        return new FailoverPlan(
-                plan.uid(),
-                plan.name(),
-                plan.origin(),
-                plan.originName(),
-                plan.group(),
+    private static AcceptedFailover ordered(ClusterId source, Kind kind) {
+        AcceptedFailover accepted = accepted();
+        return new AcceptedFailover(
+                accepted.uid(),
+                accepted.name(),
+                accepted.origin(),
+                accepted.originName(),
+                accepted.group(),
                 source,
                 TARGET,
                 kind,
                 kind == Kind.CONFIRMED_EMERGENCY,
-                plan.startedAt(),
-                plan.limits());
+                accepted.startedAt(),
+                accepted.limits());
     }
 }

@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
@@ -34,14 +34,15 @@ import org.junit.jupiter.api.Test;
  */
 class UnfinishedFailoverTest extends FailoverScene {
 
-    private static final RollingBack UNDO = new RollingBack(plan(), new Refusal("X", "x"), LATER);
+    private static final RollingBack UNDO =
+            new RollingBack(accepted(), new Refusal("X", "x"), LATER);
 
     private static final List<Active> BEFORE_GRANT =
             List.of(
-                    new Closing(plan(), LATER),
-                    new StoppingVms(plan(), LATER),
-                    new Proving(plan(), CLOSED_AT, LATER),
-                    new Granting(plan(), CLOSED_AT, Rule.P, LATER));
+                    new Closing(accepted(), LATER),
+                    new StoppingVms(accepted(), LATER),
+                    new Proving(accepted(), CLOSED_AT, LATER),
+                    new Granting(accepted(), CLOSED_AT, Rule.P, LATER));
 
     /** Decides to give the group back, for this reason, and has no effects. */
     private Decision rollsBack(Active state, String reason) {
@@ -55,7 +56,7 @@ class UnfinishedFailoverTest extends FailoverScene {
     }
 
     @Test
-    void undo_grants_back_and_waits_until_the_vms_are_seen_running() {
+    void a_rollback_returns_ownership_and_waits_until_the_vms_are_observed_running() {
         Decision back = decide(UNDO);
         assertThat(((WriteOwnership) back.effects().getFirst()).next().owner())
                 .isEqualTo(new Owner.At(SOURCE));
@@ -66,7 +67,7 @@ class UnfinishedFailoverTest extends FailoverScene {
         assertThat(decide(UNDO))
                 .as("a delayed stop would still succeed")
                 .isEqualTo(Decision.of(UNDO));
-        assertThat(decide(new RollingBack(plan(), UNDO.why(), PAST)).next())
+        assertThat(decide(new RollingBack(accepted(), UNDO.why(), PAST)).next())
                 .isInstanceOf(Failed.class);
 
         world.source = new Side(true, List.of(runningWithNewToken()));
@@ -74,7 +75,7 @@ class UnfinishedFailoverTest extends FailoverScene {
     }
 
     private static Observation.Vm runningWithNewToken() {
-        var token = CLOSED.grant(SOURCE).fencingToken("prod", plan().group());
+        var token = CLOSED.grant(SOURCE).fencingToken("prod", accepted().group());
         return new Observation.Vm("vm", true, Power.UP, Optional.of(token), Optional.empty());
     }
 
@@ -94,15 +95,20 @@ class UnfinishedFailoverTest extends FailoverScene {
         world.ownership = CLOSED.grant(SOURCE);
         Refusal why = new Refusal("X", "x");
         world.source = waiting("web");
-        assertThat(decide(new RollingBack(plan(), why, Optional.of(List.of("app", "web")), PAST)))
+        assertThat(
+                        decide(
+                                new RollingBack(
+                                        accepted(), why, Optional.of(List.of("app", "web")), PAST)))
                 .isEqualTo(
                         Decision.of(
                                 new RollingBack(
-                                        plan(),
+                                        accepted(),
                                         why,
                                         Optional.of(List.of("web")),
                                         NOW.plusSeconds(120))));
-        assertThat(decide(new RollingBack(plan(), why, Optional.of(List.of("web")), PAST)).next())
+        assertThat(
+                        decide(new RollingBack(accepted(), why, Optional.of(List.of("web")), PAST))
+                                .next())
                 .isInstanceOfSatisfying(
                         Failed.class,
                         f -> assertThat(f.why().message()).contains("db, web (waiting for db)"));
@@ -126,11 +132,11 @@ class UnfinishedFailoverTest extends FailoverScene {
                         false,
                         List.of(),
                         Set.of());
-        Decision close = decide(new Closing(plan(), LATER));
+        Decision close = decide(new Closing(accepted(), LATER));
         Ownership closed = ((WriteOwnership) close.effects().getFirst()).next();
         world.ownership = closed;
         world.source = side(Power.BETWEEN);
-        assertThat(decide(new StoppingVms(plan(), LATER)).effects())
+        assertThat(decide(new StoppingVms(accepted(), LATER)).effects())
                 .as("a user has set the group to running")
                 .noneMatch(SetDesiredState.class::isInstance);
 
@@ -144,10 +150,10 @@ class UnfinishedFailoverTest extends FailoverScene {
     }
 
     @Test
-    void undo_towards_a_silent_source_grants_nothing() {
+    void a_rollback_to_an_unreachable_source_transfers_nothing() {
         world.source = new Side(false, List.of());
         assertThat(decide(UNDO).effects()).isEmpty();
-        assertThat(decide(new RollingBack(plan(), new Refusal("X", "x"), PAST)).next())
+        assertThat(decide(new RollingBack(accepted(), new Refusal("X", "x"), PAST)).next())
                 .isInstanceOf(Failed.class);
     }
 
@@ -159,9 +165,9 @@ class UnfinishedFailoverTest extends FailoverScene {
         }
         world.ownership = GRANTED;
         world.target = side(Power.BETWEEN);
-        assertThat(decide(new Granting(plan(), CLOSED_AT, Rule.P, LATER)).next())
+        assertThat(decide(new Granting(accepted(), CLOSED_AT, Rule.P, LATER)).next())
                 .isInstanceOf(StartingVms.class);
-        StartingVms starting = new StartingVms(plan(), LATER);
+        StartingVms starting = new StartingVms(accepted(), LATER);
         assertThat(decide(starting).next()).isEqualTo(starting);
     }
 
@@ -169,7 +175,7 @@ class UnfinishedFailoverTest extends FailoverScene {
     void cancelled_before_close_it_ends_and_nothing_was_changed() {
         world.cancelled = true;
         world.ownership = AT_SOURCE;
-        Decision decision = decide(new Closing(plan(), LATER));
+        Decision decision = decide(new Closing(accepted(), LATER));
         assertThat(decision.next()).isInstanceOf(Failed.class);
         assertThat(decision.effects()).isEmpty();
     }
@@ -189,7 +195,7 @@ class UnfinishedFailoverTest extends FailoverScene {
                                                     "--to cluster2 --emergency --deployment prod"));
         }
         world.source = SILENT;
-        StoppingVms silent = new StoppingVms(plan(), LATER);
+        StoppingVms silent = new StoppingVms(accepted(), LATER);
         assertThat(decide(silent).next()).as("it may answer in a moment").isEqualTo(silent);
     }
 
@@ -198,12 +204,12 @@ class UnfinishedFailoverTest extends FailoverScene {
         world.frozen = Optional.of("vm carries prod/web/99/1");
         for (Active state :
                 List.of(
-                        new Closing(plan(), LATER),
-                        new StoppingVms(plan(), LATER),
-                        new Granting(plan(), CLOSED_AT, Rule.P, LATER))) {
+                        new Closing(accepted(), LATER),
+                        new StoppingVms(accepted(), LATER),
+                        new Granting(accepted(), CLOSED_AT, Rule.P, LATER))) {
             assertThat(decide(state)).isEqualTo(Decision.of(state));
         }
-        Decision over = decide(new StoppingVms(plan(), PAST));
+        Decision over = decide(new StoppingVms(accepted(), PAST));
         assertThat(over.effects()).isEmpty();
         assertThat(over.next())
                 .isInstanceOfSatisfying(
@@ -222,10 +228,10 @@ class UnfinishedFailoverTest extends FailoverScene {
         world.ownership = CLOSED.release();
         for (Active state :
                 List.of(
-                        new StoppingVms(plan(), LATER),
-                        new Proving(plan(), CLOSED_AT, LATER),
-                        new Granting(plan(), CLOSED_AT, Rule.P, LATER),
-                        new StartingVms(plan(), LATER))) {
+                        new StoppingVms(accepted(), LATER),
+                        new Proving(accepted(), CLOSED_AT, LATER),
+                        new Granting(accepted(), CLOSED_AT, Rule.P, LATER),
+                        new StartingVms(accepted(), LATER))) {
             Decision decision = decide(state);
             assertThat(decision.next()).isInstanceOf(Failed.class);
             assertThat(decision.effects()).isEmpty();

@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,14 +34,14 @@ import org.junit.jupiter.api.Test;
 class VmProgressTest {
 
     private static final Instant LATER = NOW.plusSeconds(60);
-    private static final StoppingVms STOPPING = new StoppingVms(plan(), LATER);
-    private static final StartingVms STARTING = new StartingVms(plan(), LATER);
+    private static final StoppingVms STOPPING = new StoppingVms(accepted(), LATER);
+    private static final StartingVms STARTING = new StartingVms(accepted(), LATER);
     private static final Ownership CLOSED =
             Ownership.unclaimed()
                     .takenBy("us")
                     .ownedBy(SOURCE)
-                    .close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
-    private static final FencingToken CLAIM = CLOSED.fencingToken("prod", plan().group());
+                    .close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
+    private static final FencingToken CLAIM = CLOSED.fencingToken("prod", accepted().group());
 
     private Side source = new Side(true, List.of());
     private Side target = new Side(true, List.of());
@@ -49,7 +49,7 @@ class VmProgressTest {
     @Test
     void a_stop_names_its_vms_from_the_beginning() {
         source = side(vm("db", Power.UP), vm("web", Power.UP), vm("old", Power.DOWN));
-        assertThat(progress(new Closing(plan(), LATER), STOPPING, 0, List.of()))
+        assertThat(progress(new Closing(accepted(), LATER), STOPPING, 0, List.of()))
                 .containsExactly(
                         at(SOURCE.name(), "db", "Running", null),
                         at(SOURCE.name(), "web", "Running", null),
@@ -65,14 +65,14 @@ class VmProgressTest {
                         at(SOURCE.name(), "db", "Stopping", null),
                         at(SOURCE.name(), "web", "Stopped", 2.0));
         source = side(vm("db", Power.DOWN), vm("web", Power.DOWN));
-        assertThat(progress(STOPPING, new Proving(plan(), CLOSED_AT, LATER), 7, early))
+        assertThat(progress(STOPPING, new Proving(accepted(), CLOSED_AT, LATER), 7, early))
                 .containsExactly(
                         at(SOURCE.name(), "db", "Stopped", 7.0),
                         at(SOURCE.name(), "web", "Stopped", 2.0));
     }
 
     @Test
-    void a_start_is_told_of_the_target() {
+    void a_start_is_reported_for_the_target() {
         source = side(vm("db", Power.DOWN));
         target = side(vm("db", Power.BETWEEN), waiting("web"));
         List<MemberProgress> stopped = List.of(at(SOURCE.name(), "db", "Stopped", 2.0));
@@ -81,7 +81,7 @@ class VmProgressTest {
                         at(TARGET.name(), "db", "Starting", null),
                         at(TARGET.name(), "web", "Waiting", null));
         target = side(vm("db", Power.UP));
-        assertThat(progress(STARTING, new Completed(plan()), 4, stopped))
+        assertThat(progress(STARTING, new Completed(accepted()), 4, stopped))
                 .containsExactly(at(TARGET.name(), "db", "Running", 4.0));
         Refusal why = new Refusal("TargetDidNotStart", "");
         assertThat(progress(STARTING, new Failed(why, false), 4, stopped))
@@ -89,17 +89,23 @@ class VmProgressTest {
     }
 
     @Test
-    void progress_names_each_vm_left_behind_with_its_reason() {
+    void progress_names_each_unrecovered_vm_with_its_reason() {
         source = side(vm("db", Power.UP), vm("web", Power.UP));
-        FailoverPlan plan = plan().withNotRecovered(List.of(new NotRecovered("web", "why")));
-        assertThat(progress(new Closing(plan, LATER), new StoppingVms(plan, LATER), 0, List.of()))
+        AcceptedFailover accepted =
+                accepted().withNotRecovered(List.of(new NotRecovered("web", "why")));
+        assertThat(
+                        progress(
+                                new Closing(accepted, LATER),
+                                new StoppingVms(accepted, LATER),
+                                0,
+                                List.of()))
                 .containsExactly(
                         at(SOURCE.name(), "db", "Running", null),
                         new MemberProgress("web", TARGET.name(), "LeftBehind", null, "why"));
     }
 
     @Test
-    void a_silent_site_says_nothing_of_its_vms() {
+    void the_vms_of_an_unreachable_site_have_no_progress() {
         source = new Side(false, List.of(vm("db", Power.DOWN)));
         assertThat(progress(STOPPING, STOPPING, 2, List.of()))
                 .containsExactly(at(SOURCE.name(), "db", "Unknown", null));
@@ -108,22 +114,23 @@ class VmProgressTest {
     @Test
     void a_stuck_step_says_what_it_waits_for() {
         source = side(vm("db", Power.BETWEEN), vm("web", Power.DOWN));
-        assertThat(BlockingReason.of(STOPPING, seen(), "prod")).isEqualTo("not stopped yet: db");
-        Proving proving = new Proving(plan(), CLOSED_AT, LATER);
-        assertThat(BlockingReason.of(proving, seen(), "prod"))
+        assertThat(BlockingReason.of(STOPPING, observed(), "prod"))
+                .isEqualTo("not stopped yet: db");
+        Proving proving = new Proving(accepted(), CLOSED_AT, LATER);
+        assertThat(BlockingReason.of(proving, observed(), "prod"))
                 .isEqualTo(
                         "waiting: cannot verify that cluster2 has all the data of production/web-tier\n"
                                 + "Seen: VMs are still running on cluster1: db");
         source = side(vm("db", Power.DOWN));
-        assertThat(BlockingReason.of(proving, seen(), "prod")).contains("no node of cluster2");
+        assertThat(BlockingReason.of(proving, observed(), "prod")).contains("no node of cluster2");
     }
 
     private List<MemberProgress> progress(
             Active was, FailoverState next, int seconds, List<MemberProgress> before) {
-        return VmProgress.of(was, NOW.minusSeconds(seconds), next, seen(), before);
+        return VmProgress.of(was, NOW.minusSeconds(seconds), next, observed(), before);
     }
 
-    private Observation seen() {
+    private Observation observed() {
         return new Observation(
                 NOW,
                 "us",

@@ -167,7 +167,7 @@ class NodeRulesTest {
     }
 
     @Test
-    void what_is_unknown_about_nodes_is_no_obstacle() {
+    void unknown_node_properties_are_not_an_obstacle() {
         Demand vm =
                 vm("db", new HostNeeds(List.of("avx"), null, Map.of("memory", 1L << 40)), "zone=a");
         assertThat(why(vm, Map.of())).isEmpty();

@@ -138,7 +138,7 @@ class StartCheckTest {
     }
 
     @Test
-    void what_cannot_be_read_is_reported_and_refuses_nothing() {
+    void unreadable_inputs_are_reported_and_refuse_nothing() {
         Usage unread =
                 Usage.UNREAD
                         .withoutPods("no pods")

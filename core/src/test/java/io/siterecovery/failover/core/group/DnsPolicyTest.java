@@ -49,7 +49,7 @@ class DnsPolicyTest extends NetworkScene {
     }
 
     @Test
-    void an_instance_that_has_not_seen_the_transfer_leaves_the_name_alone() {
+    void an_instance_that_has_not_observed_the_transfer_leaves_the_name_alone() {
         ownership = Optional.of(AT_TARGET);
         publish();
 

@@ -11,7 +11,7 @@ import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -51,7 +51,7 @@ class DryRunForecastTest extends GroupScene {
         replication = LostSource.withTarget(false, DiskState.UP_TO_DATE);
         assertThat(first().outcome()).isEqualTo(Forecast.NEEDS_CONFIRMATION);
         assertThat(forecast().widestPlan())
-                .hasValueSatisfying(plan -> assertThat(plan.isConfirmed()).isTrue());
+                .hasValueSatisfying(accepted -> assertThat(accepted.isConfirmed()).isTrue());
     }
 
     @Test
@@ -77,7 +77,7 @@ class DryRunForecastTest extends GroupScene {
     void only_a_vm_that_its_owner_switched_off_stays_off() {
         vmPower = "Owner";
         assertThat(first().staysOff()).isNull();
-        target.notedPower = "off";
+        target.recordedPower = "off";
         assertThat(first().staysOff()).isTrue();
     }
 
@@ -137,8 +137,8 @@ class DryRunForecastTest extends GroupScene {
                                 TARGET,
                                 Optional.empty()),
                         Taints.NONE,
-                        Limits.DEFAULT);
-        FailoverRequest order =
+                        FailoverTimeouts.DEFAULT);
+        FailoverRequest request =
                 new FailoverRequest(
                         "uid-9",
                         "check",
@@ -155,9 +155,9 @@ class DryRunForecastTest extends GroupScene {
                                 true,
                                 false));
         return DryRunForecast.of(
-                        order,
+                        request,
                         observed,
-                        Preflight.evaluate(new Pending(since), order, observed),
+                        Preflight.evaluate(new Pending(since), request, observed),
                         group)
                 .orElseThrow();
     }

@@ -5,14 +5,14 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
@@ -113,16 +113,16 @@ class DryRunWarningsTest {
                         Optional.of(TARGET),
                         Map.of(SOURCE, Optional.empty(), TARGET, Optional.empty()),
                         Taints.NONE,
-                        Limits.DEFAULT);
-        return Preflight.evaluate(new Pending(NOW.plusSeconds(30)), order(type, force), observed);
+                        FailoverTimeouts.DEFAULT);
+        return Preflight.evaluate(new Pending(NOW.plusSeconds(30)), request(type, force), observed);
     }
 
-    private static FailoverRequest order(String type, boolean force) {
+    private static FailoverRequest request(String type, boolean force) {
         return new FailoverRequest(
-                plan().uid(),
-                plan().name(),
-                plan().origin(),
-                plan().originName(),
+                accepted().uid(),
+                accepted().name(),
+                accepted().origin(),
+                accepted().originName(),
                 NOW,
                 new FailoverSpec(
                         GROUP.name(), null, TARGET.name(), type, force, null, true, false));

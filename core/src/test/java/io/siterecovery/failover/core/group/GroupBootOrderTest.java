@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,7 +53,7 @@ class GroupBootOrderTest {
                     null, null, null, null, null, null, null, null, null, null, null, null, null);
     private static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     private static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+            AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
     private static final Ownership AT_TARGET = CLOSED.grant(TARGET);
 
     private enum Vm {
@@ -245,8 +245,8 @@ class GroupBootOrderTest {
     }
 
     private Map<String, String> members() {
-        ClusterId holder = ownership.owner().isAt(TARGET) ? TARGET : SOURCE;
-        return Objects.requireNonNull(status(holder).virtualMachines()).stream()
+        ClusterId activeSite = ownership.owner().isAt(TARGET) ? TARGET : SOURCE;
+        return Objects.requireNonNull(status(activeSite).virtualMachines()).stream()
                 .collect(Collectors.toMap(MemberStatus::name, m -> m.state() + ": " + m.reason()));
     }
 

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.group;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverStep;
@@ -162,7 +162,11 @@ class GroupPolicyTest extends GroupScene {
                 Optional.of(
                         AT_TARGET
                                 .release()
-                                .close(TARGET, SOURCE, plan().lock(), plan().historyEntry()));
+                                .close(
+                                        TARGET,
+                                        SOURCE,
+                                        accepted().lock(),
+                                        accepted().historyEntry()));
         assertThat(actions()).noneMatch(action -> on(action, SOURCE));
     }
 
@@ -242,7 +246,7 @@ class GroupPolicyTest extends GroupScene {
     }
 
     @Test
-    void opens_the_fence_first_and_starts_only_when_it_is_seen_open() {
+    void opens_the_fence_first_and_starts_only_when_it_is_observed_open() {
         settled();
         ownership = Optional.of(AT_TARGET);
         operation = Optional.of(new Operation("uid-1", FailoverStep.STARTING_VMS));
@@ -370,7 +374,11 @@ class GroupPolicyTest extends GroupScene {
     void a_group_that_was_stopped_on_purpose_is_not_started_by_an_undo() {
         Ownership closed =
                 AT_SOURCE.close(
-                        SOURCE, TARGET, plan().lock(), plan().historyEntry(), DesiredPower.STOPPED);
+                        SOURCE,
+                        TARGET,
+                        accepted().lock(),
+                        accepted().historyEntry(),
+                        DesiredPower.STOPPED);
         ownership = Optional.of(closed.grant(SOURCE));
         operation = Optional.of(new Operation("uid-1", FailoverStep.ROLLING_BACK));
         desired = "stopped";
@@ -445,7 +453,7 @@ class GroupPolicyTest extends GroupScene {
     @Test
     void a_recalled_vm_gets_its_token_at_the_source_before_the_target_is_unfenced() {
         Ownership left = CLOSED.grant(TARGET, Set.of("vm")).release();
-        Ownership recalled = left.recall(plan().lock(), plan().historyEntry(), Set.of());
+        Ownership recalled = left.recall(accepted().lock(), accepted().historyEntry(), Set.of());
         ownership = Optional.of(recalled);
         source.up().marked(left).fenced(left);
         target.down().marked(left).fenced(left).copied = true;

@@ -120,7 +120,7 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void what_keeps_vms_from_starting_at_the_other_site_stands_against_a_failover() {
+    void an_obstacle_at_the_standby_site_blocks_a_failover() {
         settled();
         assertThat(ready().message()).doesNotContain("Lost", "Released", "placementCount");
         target.claimPhase = "Lost";
@@ -325,7 +325,7 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void whoever_ran_elsewhere_stays_named_though_stopped_one_after_the_other() {
+    void vms_that_ran_at_the_other_site_stay_listed_while_they_stop_one_by_one() {
         ownership = Optional.of(AT_TARGET);
         source.up();
         writesAt(SOURCE);

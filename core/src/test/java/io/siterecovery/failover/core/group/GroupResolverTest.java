@@ -135,7 +135,7 @@ class GroupResolverTest {
         Map<String, String> annotations = new HashMap<>();
         annotations.put(ApiGroups.ADOPT, String.valueOf(cell.contains("adopt")));
         if (cell.contains("copy") || cell.contains("former")) {
-            annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(spec("a", "shop")));
+            annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(spec("a", "shop")));
             annotations.put(ApiGroups.SEAL, cell.contains("clone") ? "another" : cluster);
         }
         if (cell.contains("copy")) {

@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -80,7 +80,7 @@ public abstract class GroupScene {
                     null, null, null, null, null, null, null, null, null, null, null, null, null);
     static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+            AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
     static final Ownership AT_TARGET = CLOSED.grant(TARGET);
 
     final World source = new World(SOURCE);
@@ -238,8 +238,8 @@ public abstract class GroupScene {
         @Nullable VirtualMachineDefinition vmDefinition;
         String host = "n1";
         List<LauncherPodFact> launchers = List.of();
-        String notedStrategy = "";
-        String notedPower = "";
+        String recordedStrategy = "";
+        String recordedPower = "";
         Nodes nodes = Nodes.UNKNOWN;
         final Map<String, String> groupAnnotations = new HashMap<>();
         String switchedBack = "";
@@ -299,11 +299,11 @@ public abstract class GroupScene {
         /** Applies the changes of a write to the VM's power state. */
         void apply(PatchVm write) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
-            PowerSwitch.write(patch, write.seen(), write.power());
+            PowerSwitch.write(patch, write.observed(), write.power());
             runStrategy = patch.at("/spec/runStrategy").asText(runStrategy);
-            JsonNode notes = patch.at("/metadata/annotations");
-            notedPower = notes.path(ApiGroups.POWER).asText(notedPower);
-            notedStrategy = notes.path(ApiGroups.RUN_STRATEGY).asText(notedStrategy);
+            JsonNode annotations = patch.at("/metadata/annotations");
+            recordedPower = annotations.path(ApiGroups.POWER).asText(recordedPower);
+            recordedStrategy = annotations.path(ApiGroups.RUN_STRATEGY).asText(recordedStrategy);
         }
 
         Site site(ProtectionGroupSpec spec, boolean ours) {
@@ -311,7 +311,7 @@ public abstract class GroupScene {
             if (ours) {
                 annotations.put(ApiGroups.COPY_OF, "pg");
                 annotations.put(ApiGroups.SEAL, cluster.name());
-                annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(spec));
+                annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(spec));
             }
             Optional<Copy> copy =
                     copied
@@ -351,8 +351,8 @@ public abstract class GroupScene {
         private Member member() {
             Map<String, String> annotations = new HashMap<>(vmAnnotations);
             claim.ifPresent(c -> annotations.put(ApiGroups.CLAIM, c.toString()));
-            if (!notedStrategy.isEmpty()) {
-                annotations.put(ApiGroups.RUN_STRATEGY, notedStrategy);
+            if (!recordedStrategy.isEmpty()) {
+                annotations.put(ApiGroups.RUN_STRATEGY, recordedStrategy);
             }
             if (!switchedBack.isEmpty()) {
                 annotations.put(ApiGroups.SWITCHED_BACK, switchedBack);
@@ -360,8 +360,8 @@ public abstract class GroupScene {
             if (!migratedBy.isEmpty()) {
                 annotations.put(ApiGroups.MIGRATED_BY, migratedBy);
             }
-            if (!notedPower.isEmpty()) {
-                annotations.put(ApiGroups.POWER, notedPower);
+            if (!recordedPower.isEmpty()) {
+                annotations.put(ApiGroups.POWER, recordedPower);
             }
             VirtualMachineFact vm =
                     new VirtualMachineFact(

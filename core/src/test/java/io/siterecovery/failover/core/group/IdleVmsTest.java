@@ -72,8 +72,8 @@ class IdleVmsTest extends GroupScene {
                 .as("noted on both sites, for the day on which this one is lost")
                 .hasSize(2)
                 .allMatch(e -> ((PatchVm) e).power() == Power.KEPT_OFF);
-        source.notedPower = "off";
-        target.notedPower = "off";
+        source.recordedPower = "off";
+        target.recordedPower = "off";
         assertThat(actions()).isEmpty();
         assertThat(condition(statuses().getFirst(), "ValidationFailed").status())
                 .isEqualTo("False");
@@ -96,16 +96,16 @@ class IdleVmsTest extends GroupScene {
             settled();
             ownership = Optional.of(AT_SOURCE);
             source.fencedBy = Optional.empty();
-            source.notedPower = "";
-            target.notedPower = "";
+            source.recordedPower = "";
+            target.recordedPower = "";
             source.ended().runStrategy = "Once";
             target.down().runStrategy = "Halted";
             assertThat(actions())
                     .as("noted on both sites, for the day on which this one is lost")
                     .hasSize(2)
                     .allMatch(e -> ((PatchVm) e).power() == Power.KEPT_FINISHED);
-            source.notedPower = "finished";
-            target.notedPower = "finished";
+            source.recordedPower = "finished";
+            target.recordedPower = "finished";
             assertThat(actions()).isEmpty();
             if (!move.equals("emergency")) {
                 moving(FailoverStep.STOPPING_VMS);
@@ -160,7 +160,7 @@ class IdleVmsTest extends GroupScene {
         assertThat(actions()).isEmpty();
         assertThat(condition(statuses().getFirst(), "PowerContested").message())
                 .contains("so their power state is no longer enforced: vm. Remove runStrategy");
-        source.notedPower = "on";
+        source.recordedPower = "on";
         assertThat(only(PatchVm.class).power()).as("the group stopped it").isEqualTo(Power.START);
 
         desired = "stopped";
@@ -174,13 +174,13 @@ class IdleVmsTest extends GroupScene {
     void a_failover_starts_the_vms_it_stopped_although_owners_control_power() {
         vmPower = "Owner";
         settled();
-        source.down().notedPower = "on";
+        source.down().recordedPower = "on";
         assertThat(only(PatchVm.class).power()).as("undone").isEqualTo(Power.START);
 
         ownership = Optional.of(CLOSED.grant(TARGET));
         source.marked(CLOSED);
         target.fencedBy = Optional.empty();
-        target.notedPower = "off";
+        target.recordedPower = "off";
         assertThat(actions())
                 .as("what was seen at Close counts, not what was noted before")
                 .anyMatch(e -> e instanceof PatchVm p && p.power() == Power.START);

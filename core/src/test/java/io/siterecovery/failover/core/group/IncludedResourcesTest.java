@@ -143,7 +143,7 @@ class IncludedResourcesTest extends NetworkScene {
     }
 
     @Test
-    void what_a_route_refers_to_is_copied_or_named() {
+    void the_dependencies_of_a_route_are_copied_or_named() {
         put(SOURCE, ResourceKind.SERVICE, SERVICE);
         put(
                 SOURCE,

@@ -18,8 +18,8 @@ class ManualVmsTest extends GroupScene {
     void a_start_is_requested_only_where_an_admission_policy_refuses_a_late_request() {
         settled();
         source.down().runStrategy = "Halted";
-        source.notedStrategy = "Manual";
-        source.notedPower = "on";
+        source.recordedStrategy = "Manual";
+        source.recordedPower = "on";
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.START_REQUEST);
         source.fenceHolds = Optional.of(false);
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
@@ -28,7 +28,7 @@ class ManualVmsTest extends GroupScene {
         source.fenceHolds = Optional.empty();
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
         source.fenceHolds = Optional.of(true);
-        source.notedStrategy = "RerunOnFailure";
+        source.recordedStrategy = "RerunOnFailure";
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
     }
 
@@ -55,7 +55,7 @@ class ManualVmsTest extends GroupScene {
         vmPower = "Owner";
         settled();
         source.down().runStrategy = "Manual";
-        source.notedPower = "on";
+        source.recordedPower = "on";
     }
 
     @Test
@@ -67,11 +67,11 @@ class ManualVmsTest extends GroupScene {
         source.down();
         assertThat(only(PatchVm.class).power()).as("KubeVirt starts none").isEqualTo(Power.START);
         source.runStrategy = "Always";
-        source.notedStrategy = "Manual";
+        source.recordedStrategy = "Manual";
         assertThat(actions()).as("it is starting").isEmpty();
         source.up();
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.AS_BEFORE);
-        source.notedStrategy = "Once";
+        source.recordedStrategy = "Once";
         assertThat(actions()).as("its owner started it with Always").isEmpty();
     }
 }

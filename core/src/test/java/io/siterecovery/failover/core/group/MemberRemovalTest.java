@@ -4,7 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.FenceFact;
@@ -132,7 +132,7 @@ class MemberRemovalTest {
     private void grantedWhileTheSourceWasLost() {
         ownership =
                 ownership
-                        .close(SOURCE, TARGET, plan().lock(), plan().historyEntry())
+                        .close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry())
                         .grant(TARGET)
                         .release();
         fenced = false;
@@ -164,7 +164,7 @@ class MemberRemovalTest {
         leaving = false;
         ownership =
                 ownership
-                        .close(SOURCE, TARGET, plan().lock(), plan().historyEntry())
+                        .close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry())
                         .grant(TARGET)
                         .release();
         assertThat(steps())
@@ -194,7 +194,7 @@ class MemberRemovalTest {
                 Ownership.unclaimed()
                         .takenBy("us")
                         .ownedBy(TARGET)
-                        .close(TARGET, SOURCE, plan().lock(), plan().historyEntry())
+                        .close(TARGET, SOURCE, accepted().lock(), accepted().historyEntry())
                         .grant(SOURCE, Set.of("vm"))
                         .release();
         assertThat(steps())
@@ -310,16 +310,16 @@ class MemberRemovalTest {
         targetKnown = false;
         assertThat(steps()).isEmpty();
         targetKnown = true;
-        ownership = ownership.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+        ownership = ownership.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
         assertThat(steps()).isEmpty();
     }
 
     @Test
     void a_group_that_is_made_again_within_a_minute_finds_all_as_it_was() {
         goneSince = Optional.of(NOW.minusSeconds(59));
-        MemberRemoval.Decision answer = MemberRemoval.decide(seen());
-        assertThat(answer.steps()).isEmpty();
-        assertThat(answer.requeueAt()).contains(NOW.plusSeconds(1));
+        MemberRemoval.Decision decision = MemberRemoval.decide(observed());
+        assertThat(decision.steps()).isEmpty();
+        assertThat(decision.requeueAt()).contains(NOW.plusSeconds(1));
     }
 
     @Test
@@ -332,10 +332,10 @@ class MemberRemovalTest {
     }
 
     private List<Step> steps() {
-        return MemberRemoval.decide(seen()).steps();
+        return MemberRemoval.decide(observed()).steps();
     }
 
-    private Observed seen() {
+    private Observed observed() {
         GroupObservation group =
                 new GroupObservation(
                         NOW,

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.group;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -147,8 +147,8 @@ class PendingMembersTest extends GroupScene {
                 AT_SOURCE.close(
                         SOURCE,
                         TARGET,
-                        plan().lock(),
-                        plan().historyEntry(),
+                        accepted().lock(),
+                        accepted().historyEntry(),
                         Ownership.DesiredPower.STOPPED);
         for (Ownership step : List.of(moving, moving.grant(SOURCE), moving.grant(TARGET))) {
             ownership = Optional.of(step);
@@ -191,7 +191,7 @@ class PendingMembersTest extends GroupScene {
         ownership =
                 Optional.of(
                         AT_TARGET
-                                .close(TARGET, SOURCE, plan().lock(), plan().historyEntry())
+                                .close(TARGET, SOURCE, accepted().lock(), accepted().historyEntry())
                                 .grant(SOURCE)
                                 .release()
                                 .settled());

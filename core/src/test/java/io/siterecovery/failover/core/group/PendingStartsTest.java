@@ -45,10 +45,10 @@ class PendingStartsTest extends GroupScene {
         moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.STOP);
-        assertThat(PowerSwitch.runsByRequestOnly(only(PatchVm.class).seen())).isTrue();
+        assertThat(PowerSwitch.runsByRequestOnly(only(PatchVm.class).observed())).isTrue();
 
         source.startRequested = false;
-        source.notedPower = "on";
+        source.recordedPower = "on";
         assertThat(only(PatchVm.class).power())
                 .as("interrupted after the request was cancelled")
                 .isEqualTo(Power.STOP);

@@ -123,8 +123,8 @@ class PowerMatrixTest extends GroupScene {
                 .as("noted on both sites")
                 .hasSize(2)
                 .allMatch(e -> ((PatchVm) e).power() == Power.KEPT_OFF);
-        source.notedPower = "off";
-        target.notedPower = "off";
+        source.recordedPower = "off";
+        target.recordedPower = "off";
         if (move != Move.EMERGENCY) {
             moving(FailoverStep.STOPPING_VMS);
             source.marked(CLOSED).fenced(CLOSED);
@@ -190,7 +190,7 @@ class PowerMatrixTest extends GroupScene {
 
         /** Keeps the VM running, like GroupPolicy at the active site. */
         void holdRunning() {
-            for (int looks = 0; looks < 4; looks++) {
+            for (int reconciles = 0; reconciles < 4; reconciles++) {
                 if (PowerSwitch.isOff(member())) {
                     patch(Power.START);
                 } else if (PowerSwitch.isStarted(member())) {
@@ -218,13 +218,16 @@ class PowerMatrixTest extends GroupScene {
         }
 
         private VirtualMachineFact fact() {
-            Map<String, String> notes = new HashMap<>();
+            Map<String, String> annotations = new HashMap<>();
             vm.at("/metadata/annotations")
                     .properties()
-                    .forEach(note -> notes.put(note.getKey(), note.getValue().asText()));
+                    .forEach(
+                            annotation ->
+                                    annotations.put(
+                                            annotation.getKey(), annotation.getValue().asText()));
             JsonNode running = vm.at("/spec/running");
             return new VirtualMachineFact(
-                    meta(notes),
+                    meta(annotations),
                     running.isMissingNode() ? null : running.asBoolean(),
                     vm.at("/spec").has("runStrategy") ? vm.at("/spec/runStrategy").asText() : null,
                     List.of("vm-disk"),
@@ -254,8 +257,8 @@ class PowerMatrixTest extends GroupScene {
                     Optional.empty());
         }
 
-        private static ObjectMeta meta(Map<String, String> notes) {
-            return new ObjectMeta("uid", "5", 1, Fixtures.NOW, null, notes);
+        private static ObjectMeta meta(Map<String, String> annotations) {
+            return new ObjectMeta("uid", "5", 1, Fixtures.NOW, null, annotations);
         }
 
         private static void merge(ObjectNode into, ObjectNode patch) {

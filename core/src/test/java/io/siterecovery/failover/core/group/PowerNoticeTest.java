@@ -19,7 +19,7 @@ class PowerNoticeTest extends GroupScene {
     void an_event_explains_why_a_vm_stopped_by_hand_starts_again() {
         settled();
         source.down();
-        assertThat(told(Power.START))
+        assertThat(reported(Power.START))
                 .isEqualTo(
                         "StartedByProtectionGroup started: ProtectionGroup "
                                 + GROUP
@@ -31,11 +31,12 @@ class PowerNoticeTest extends GroupScene {
         settled();
         moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
-        assertThat(told(Power.STOP))
+        assertThat(reported(Power.STOP))
                 .contains("stopped: Failover ", " is failing over ", "from cluster1 to");
         ownership = Optional.of(AT_TARGET);
         source.up();
-        assertThat(told(Power.STOP)).contains("is active on cluster2 and can run at only one site");
+        assertThat(reported(Power.STOP))
+                .contains("is active on cluster2 and can run at only one site");
     }
 
     @Test
@@ -44,12 +45,12 @@ class PowerNoticeTest extends GroupScene {
         ownership = Optional.of(CLOSED.grant(TARGET, Set.of("vm")));
         target.up();
         source.down();
-        assertThat(told(Power.STOP))
+        assertThat(reported(Power.STOP))
                 .contains(
                         "this VM was not recovered when ProtectionGroup " + GROUP + " failed over");
     }
 
-    private String told(Power power) {
+    private String reported(Power power) {
         GroupObservation observed = observe();
         PatchVm patch =
                 GroupPolicy.decide(observed).actions().stream()

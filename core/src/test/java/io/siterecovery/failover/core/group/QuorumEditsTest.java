@@ -85,13 +85,13 @@ class QuorumEditsTest {
     void a_user_discards_either_version() {
         active.spec = EDITED;
         original.spec = OTHER;
-        original.notes.put(ApiGroups.ADOPT, "true");
+        original.annotations.put(ApiGroups.ADOPT, "true");
         settle();
         assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(EDITED);
 
         active.spec = BEFORE;
         original.spec = OTHER;
-        active.notes.put(ApiGroups.ADOPT, "true");
+        active.annotations.put(ApiGroups.ADOPT, "true");
         settle();
         assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(OTHER);
     }
@@ -148,13 +148,13 @@ class QuorumEditsTest {
 
     private void carryOut(GroupEffect write) {
         Stored object = write.site().map(s -> s.equals(TARGET) ? active : standby).orElse(original);
-        object.notes.remove(ApiGroups.ADOPT);
+        object.annotations.remove(ApiGroups.ADOPT);
         if (write instanceof Settle settle) {
             object.spec = settle.spec();
-            object.notes.putAll(settle.notes());
+            object.annotations.putAll(settle.annotations());
         } else if (write instanceof UpdateCopy update) {
             object.spec = update.spec();
-            object.notes.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(update.spec()));
+            object.annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(update.spec()));
         }
     }
 
@@ -171,7 +171,8 @@ class QuorumEditsTest {
                 GROUP,
                 true,
                 Optional.of(
-                        new Definition(Optional.empty(), original.seen().meta(), original.spec)),
+                        new Definition(
+                                Optional.empty(), original.observed().meta(), original.spec)),
                 Optional.of(new ObservedOwnership("o", "1", ownership)),
                 Optional.empty(),
                 List.of(site(SOURCE, standby), site(TARGET, active)),
@@ -188,7 +189,7 @@ class QuorumEditsTest {
                 cluster,
                 true,
                 true,
-                Optional.of(copy.seen()),
+                Optional.of(copy.observed()),
                 List.of(),
                 Optional.empty(),
                 Optional.empty());
@@ -196,8 +197,8 @@ class QuorumEditsTest {
 
     private static Stored copy() {
         Stored copy = new Stored();
-        copy.notes.put(ApiGroups.COPY_OF, "u");
-        copy.notes.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(BEFORE));
+        copy.annotations.put(ApiGroups.COPY_OF, "u");
+        copy.annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(BEFORE));
         return copy;
     }
 
@@ -214,11 +215,12 @@ class QuorumEditsTest {
     }
 
     private static final class Stored {
-        final Map<String, String> notes = new HashMap<>();
+        final Map<String, String> annotations = new HashMap<>();
         ProtectionGroupSpec spec = BEFORE;
 
-        Copy seen() {
-            return new Copy(GroupScene.meta("u", Map.copyOf(notes)), spec, GroupScene.NO_STATUS);
+        Copy observed() {
+            return new Copy(
+                    GroupScene.meta("u", Map.copyOf(annotations)), spec, GroupScene.NO_STATUS);
         }
     }
 }

@@ -92,7 +92,7 @@ class ReachableConditionTest extends NetworkScene {
     }
 
     @Test
-    void what_cannot_be_observed_is_not_reachable() {
+    void a_name_that_cannot_be_observed_is_not_reachable() {
         state(SOURCE, ResourceKind.ENDPOINT_SLICE, Listing.State.FORBIDDEN);
         assertThat(reason()).isEqualTo(Reason.NOT_CHECKED);
 

@@ -53,7 +53,7 @@ class SharedPoliciesTest extends NetworkScene {
     }
 
     @Test
-    void a_policy_for_members_alone_takes_no_other_along() {
+    void a_policy_that_selects_only_members_includes_no_other_policy() {
         put(SOURCE, POLICY, ALLOW.formatted("deny", "app: web"));
         assertThat(synced()).containsExactly("deny");
     }

@@ -245,7 +245,7 @@ class SiteLossOutlookTest extends GroupScene {
     }
 
     @Test
-    void a_dry_run_with_both_sites_up_tells_what_a_lost_source_would_need() {
+    void a_dry_run_with_both_sites_up_reports_what_a_lost_source_would_need() {
         replication = new Layout("a1 a2:tb b1").replication();
         assertThat(new GroupReport(observe()).preflightInput(Optional.of(TARGET), true).remarks())
                 .anyMatch(remark -> remark.contains("can be recovered after confirmation: vm"));

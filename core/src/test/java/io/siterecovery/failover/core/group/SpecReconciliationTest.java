@@ -50,8 +50,8 @@ class SpecReconciliationTest {
                             ApiGroups.COPY_OF,
                             "u",
                             ApiGroups.COPIED_SPEC,
-                            SpecReconciliation.note(BEFORE)));
-    private boolean sourceAnswers = true;
+                            SpecReconciliation.digest(BEFORE)));
+    private boolean sourceReachable = true;
     private Copy.Role role = Copy.Role.COPY;
     private List<Member> members = List.of();
     private Ownership ownership = Ownership.unclaimed().takenBy("us").ownedBy(TARGET);
@@ -60,10 +60,10 @@ class SpecReconciliationTest {
     void an_edit_of_the_copy_applies_and_reaches_the_original_once_it_is_reachable() {
         assertThat(decide()).isEmpty();
         copy = EDITED;
-        sourceAnswers = false;
+        sourceReachable = false;
         assertThat(accord().effectiveSpec()).isEqualTo(spec("running", "a", "b"));
         assertThat(decide()).isEmpty();
-        sourceAnswers = true;
+        sourceReachable = true;
         Settle home = (Settle) decide().getFirst();
         assertThat(home.cluster()).contains(SOURCE);
         assertThat(home.spec())
@@ -71,11 +71,11 @@ class SpecReconciliationTest {
                 .isEqualTo(accord().effectiveSpec());
 
         original = home.spec();
-        onOriginal.putAll(home.notes());
+        onOriginal.putAll(home.annotations());
         assertThat(decide())
                 .as("the copy notes that they agree")
                 .containsExactly(new UpdateCopy(TARGET, "7", EDITED));
-        onCopy.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(EDITED));
+        onCopy.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(EDITED));
         assertThat(decide()).isEmpty();
     }
 
@@ -100,13 +100,13 @@ class SpecReconciliationTest {
     @Test
     void a_revert_of_the_original_is_reported_and_not_overwritten() {
         copy = EDITED;
-        onCopy.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(EDITED));
+        onCopy.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(EDITED));
         onOriginal.put(
                 ApiGroups.CARRIED_SPEC,
-                SpecReconciliation.note(BEFORE) + "/" + SpecReconciliation.note(EDITED));
+                SpecReconciliation.digest(BEFORE) + "/" + SpecReconciliation.digest(EDITED));
         assertThat(decide()).isEmpty();
         assertThat(accord().effectiveSpec().virtualMachines()).isEqualTo(EDITED.virtualMachines());
-        assertThat(told())
+        assertThat(reported())
                 .satisfies(
                         condition -> {
                             assertThat(condition.reason()).isEqualTo("SetBack");
@@ -127,7 +127,7 @@ class SpecReconciliationTest {
         copy = EDITED;
         original = OTHER;
         assertThat(decide()).isEmpty();
-        assertThat(told().reason()).isEqualTo("BothChanged");
+        assertThat(reported().reason()).isEqualTo("BothChanged");
         assertThat(new GroupReport(observe()).preflightInput(Optional.of(SOURCE), false).refused())
                 .map(why -> why.reason())
                 .contains("Contested");
@@ -140,7 +140,7 @@ class SpecReconciliationTest {
     }
 
     @Test
-    void the_copy_follows_the_original_and_one_of_an_earlier_version_begins_to_take_notes() {
+    void the_copy_follows_the_original_and_an_older_copy_gains_its_annotations() {
         original = OTHER;
         assertThat(decide())
                 .containsExactly(new UpdateCopy(TARGET, "7", spec("stopped", "a", "c")));
@@ -153,7 +153,7 @@ class SpecReconciliationTest {
 
     @Test
     void a_user_created_replacement_is_treated_as_the_copy() {
-        sourceAnswers = false;
+        sourceReachable = false;
         Copy object = object(EDITED, Map.of());
         role = Copy.Role.DEMOTED;
         copy = EDITED;
@@ -164,10 +164,10 @@ class SpecReconciliationTest {
         assertThat(marks.cluster()).contains(TARGET);
         assertThat(marks.spec()).isEqualTo(EDITED);
         onCopy.clear();
-        onCopy.putAll(marks.notes());
+        onCopy.putAll(marks.annotations());
         role = Copy.Role.COPY;
         assertThat(decide()).isEmpty();
-        sourceAnswers = true;
+        sourceReachable = true;
         assertThat(decide())
                 .singleElement()
                 .isInstanceOfSatisfying(
@@ -182,7 +182,7 @@ class SpecReconciliationTest {
                 new Copy(meta(onCopy), copy, GroupScene.NO_STATUS, role));
     }
 
-    private Condition told() {
+    private Condition reported() {
         return SpecReconciliation.condition(observe()).orElseThrow();
     }
 
@@ -207,7 +207,7 @@ class SpecReconciliationTest {
                 List.of(
                         new Site(
                                 SOURCE,
-                                sourceAnswers,
+                                sourceReachable,
                                 true,
                                 Optional.of(accord().original()),
                                 members,
@@ -229,12 +229,12 @@ class SpecReconciliationTest {
                 List.of());
     }
 
-    private static Copy object(ProtectionGroupSpec spec, Map<String, String> notes) {
-        return new Copy(meta(notes), spec, GroupScene.NO_STATUS);
+    private static Copy object(ProtectionGroupSpec spec, Map<String, String> annotations) {
+        return new Copy(meta(annotations), spec, GroupScene.NO_STATUS);
     }
 
-    private static ObjectMeta meta(Map<String, String> notes) {
-        return new ObjectMeta("u", "7", 1, NOW, null, Map.copyOf(notes));
+    private static ObjectMeta meta(Map<String, String> annotations) {
+        return new ObjectMeta("u", "7", 1, NOW, null, Map.copyOf(annotations));
     }
 
     private static ProtectionGroupSpec spec(String desiredState, String... vms) {

@@ -140,8 +140,8 @@ class SplitBrainTest extends GroupScene {
                         AT_TARGET.close(
                                 Fixtures.TARGET,
                                 Fixtures.SOURCE,
-                                Fixtures.plan().lock(),
-                                Fixtures.plan().historyEntry()));
+                                Fixtures.accepted().lock(),
+                                Fixtures.accepted().historyEntry()));
         assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
         assertThat(statuses().getLast().status().virtualMachines())
                 .as("the record outlasts a failover")

@@ -31,7 +31,7 @@ class TwoPrimariesTest extends GroupScene {
     }
 
     @Test
-    void where_a_policy_refuses_the_start_there_is_nothing_to_tell() {
+    void where_a_policy_refuses_the_start_there_is_nothing_to_report() {
         target.fenceHolds = Optional.of(true);
         assertThat(ready()).doesNotContain("two primaries");
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class OwnershipTest {
 
     @Test
-    void every_change_of_holder_raises_the_epoch_and_no_other_move_does() {
+    void only_a_change_of_the_active_site_raises_the_epoch() {
         Ownership o = Ownership.unclaimed();
         assertThat(o.takenBy("a").epoch()).isZero();
         Ownership held = o.takenBy("a").ownedBy(SOURCE);
@@ -38,7 +38,7 @@ class OwnershipTest {
     }
 
     @Test
-    void vms_stay_left_behind_until_the_group_returns_to_their_site() {
+    void vms_stay_unrecovered_until_the_group_returns_to_their_site() {
         Lock lock = new Lock("u", "f");
         HistoryEntry past = new HistoryEntry("o", "f", "u");
         Ownership there =
@@ -84,7 +84,7 @@ class OwnershipTest {
     }
 
     @Test
-    void a_claim_is_higher_by_epoch_then_by_term() {
+    void fencing_tokens_compare_by_epoch_and_then_by_term() {
         FencingToken claim = FencingToken.of("prod", GROUP, 4, 2);
         assertThat(FencingToken.of("prod", GROUP, 5, 1).isHigherThan(claim)).isTrue();
         assertThat(FencingToken.of("prod", GROUP, 4, 3).isHigherThan(claim)).isTrue();
@@ -94,7 +94,7 @@ class OwnershipTest {
     }
 
     @Test
-    void malformed_claims_are_ignored() {
+    void malformed_fencing_tokens_are_ignored() {
         for (String text :
                 List.of(
                         "",
@@ -111,7 +111,7 @@ class OwnershipTest {
     }
 
     @Test
-    void the_later_of_two_instances_acts_even_if_the_last_word_of_the_earlier_one_is_late() {
+    void the_newer_instance_acts_even_if_the_last_write_of_the_older_one_is_late() {
         Ownership begun = Ownership.unclaimed().takenBy("3-a");
         Ownership late = begun.takenBy("3-a");
         assertThat(late.isLeftTo("4-b", begun.term())).isTrue();

@@ -24,7 +24,7 @@ class AttendanceTest extends RunScene {
     }
 
     @Test
-    void a_run_that_waits_for_a_person_needs_no_confirmation() {
+    void a_run_that_waits_for_a_user_needs_no_confirmation() {
         stages = DATA + APPROVAL + "}," + FRONT;
         start("'type':'emergency'");
         end(DB, "Completed");

@@ -65,7 +65,7 @@ class AutomaticRunTest extends RunScene {
     }
 
     @Test
-    void a_run_that_waits_for_an_approval_is_told_to_go_on() {
+    void a_run_that_waits_for_an_approval_is_made_to_continue() {
         stages = DATA + APPROVAL + "}," + FRONT;
         start("'type':'emergency'");
         end(DB, "Completed");

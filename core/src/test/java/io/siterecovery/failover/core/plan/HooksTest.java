@@ -83,7 +83,7 @@ class HooksTest extends RunScene {
     }
 
     @Test
-    void a_hook_is_retried_after_a_delay_and_then_waits_for_a_person() {
+    void a_hook_is_retried_after_a_delay_and_then_waits_for_a_user() {
         hookAfterData(",'retries':1");
         recoverData();
         exit("wal", 7);
@@ -128,7 +128,7 @@ class HooksTest extends RunScene {
     }
 
     @Test
-    void a_silent_site_makes_a_hook_unknown_after_its_timeout() {
+    void an_unreachable_site_makes_a_hook_unknown_after_its_timeout() {
         hookAfterData(",'retries':3,'timeoutSeconds':100");
         recoverData();
         sitesRespond = false;

@@ -69,7 +69,7 @@ class PlanReadinessTest {
     }
 
     @Test
-    void counts_each_run_once_and_does_not_judge_on_four() {
+    void counts_each_run_once_and_draws_no_conclusion_from_four() {
         repeat(4, "test", 10, 10, 10);
         RecoveryPlanStatus first = reconcile();
         assertThat(reconcile()).isEqualTo(first);

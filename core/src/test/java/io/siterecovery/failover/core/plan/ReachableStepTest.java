@@ -33,7 +33,7 @@ class ReachableStepTest extends RunScene {
     }
 
     @Test
-    void what_cannot_be_checked_is_skipped_at_once() {
+    void a_step_that_cannot_be_checked_is_skipped_at_once() {
         recover(Reason.NOT_CHECKED);
 
         assertThat(progress()).endsWith("Unverified: Succeeded Succeeded Skipped");

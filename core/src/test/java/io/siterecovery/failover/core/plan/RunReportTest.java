@@ -53,7 +53,7 @@ class RunReportTest extends RunScene {
     }
 
     @Test
-    void a_vm_that_was_left_behind_is_named_with_its_reason_and_the_objective_is_missed() {
+    void an_unrecovered_vm_is_named_with_its_reason_and_the_objective_is_missed() {
         extras = ",'rtoSeconds':600";
         start("'type':'emergency'");
         report(
@@ -74,7 +74,7 @@ class RunReportTest extends RunScene {
     }
 
     @Test
-    void a_rollback_tells_the_vms_that_were_stopped_from_those_that_were_not() {
+    void a_rollback_distinguishes_stopped_vms_from_the_others() {
         startPlanned();
         cancel();
         end(WEB, "Failed");
@@ -85,7 +85,7 @@ class RunReportTest extends RunScene {
     }
 
     @Test
-    void a_confirmation_by_a_taint_is_not_attributed_to_a_person() {
+    void a_confirmation_by_a_taint_is_not_attributed_to_a_user() {
         start("'type':'emergency'");
         arrive(DB, overridden("OutOfService"), "db-1", "Running");
         arrive(WEB, overridden("Confirmed") + ",'orderedBy':'dba'", "web-1", "Running");

@@ -282,14 +282,14 @@ abstract class RunScene {
 
     /** Returns the state and message of the decision. */
     String answer(@Nullable String user, String step, int attempt, Action action) {
-        Answer answer =
+        Answer decision =
                 new Answer(
                         "answer",
                         "uid-" + run.decisions().size(),
                         new RecoveryDecisionSpec("run", "run", step, attempt, action, "why"),
                         Optional.ofNullable(user));
         RecoveryDecisionStatus status =
-                Objects.requireNonNull(decide(answer).answered().get("answer"));
+                Objects.requireNonNull(decide(decision).decisionStatuses().get("answer"));
         reconcile();
         return status.state() + " " + status.message();
     }

@@ -38,18 +38,18 @@ class CutOffReplicasTest extends EmergencyScene {
     }
 
     @Test
-    void nobody_is_told_to_declare_the_older_data_good() {
+    void no_advice_suggests_promoting_the_older_data() {
         for (Node host : Set.of(target, third)) {
             host.disk = DiskState.CONSISTENT;
             host.quorum = false;
             host.mayPromote = false;
         }
-        assertThat(judge().missing()).isEmpty();
-        assertThat(judge().commands())
+        assertThat(evaluate().missing()).isEmpty();
+        assertThat(evaluate().commands())
                 .singleElement()
                 .asString()
                 .startsWith("on n3: drbdadm primary --force");
-        assertThat(judge().overridden())
+        assertThat(evaluate().overridden())
                 .containsExactly("n2 has older data than n3 and is not connected to it");
         assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of("n2"), NOW))
                 .as("although KubeVirt has placed the VM there")
@@ -64,20 +64,20 @@ class CutOffReplicasTest extends EmergencyScene {
             host.quorum = false;
             host.mayPromote = false;
         }
-        third.heardAt = NOW.minusSeconds(5);
+        third.reportedAt = NOW.minusSeconds(5);
 
-        assertThat(judge().commands()).isEmpty();
-        assertThat(judge().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
+        assertThat(evaluate().commands()).isEmpty();
+        assertThat(evaluate().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
 
-        third.heardAt = NOW.minusSeconds(60);
-        assertThat(judge().commands()).singleElement().asString().startsWith("on n2: ");
+        third.reportedAt = NOW.minusSeconds(60);
+        assertThat(evaluate().commands()).singleElement().asString().startsWith("on n2: ");
     }
 
     @Test
     void the_older_data_is_not_used_while_the_other_host_is_ready_without_its_agent() {
-        third.heardAt = NOW.minusSeconds(60);
+        third.reportedAt = NOW.minusSeconds(60);
 
-        Evidence ready = judge(both().withReady(Set.of("n2", "n3")));
+        Evidence ready = evaluate(both().withReady(Set.of("n2", "n3")));
 
         assertThat(ready.commands()).isEmpty();
         assertThat(ready.gaps()).allMatch(ProofGap::isTransient);
@@ -85,7 +85,7 @@ class CutOffReplicasTest extends EmergencyScene {
                 .singleElement()
                 .asString()
                 .contains("n3 is Ready and may have the newest data", "power the node off");
-        assertThat(judge(both().withReady(Set.of("n2"))).missing()).as("n3 is off").isEmpty();
+        assertThat(evaluate(both().withReady(Set.of("n2"))).missing()).as("n3 is off").isEmpty();
     }
 
     @Test
@@ -93,11 +93,11 @@ class CutOffReplicasTest extends EmergencyScene {
         target.lastInSync = null;
         third.lastInSync = null;
 
-        third.heardAt = NOW.minusSeconds(30);
-        assertThat(judge(both().withReady(Set.of("n3"))).missing()).isEmpty();
+        third.reportedAt = NOW.minusSeconds(30);
+        assertThat(evaluate(both().withReady(Set.of("n3"))).missing()).isEmpty();
 
-        third.heardAt = NOW.minusSeconds(61);
-        assertThat(judge(both().withReady(Set.of("n3"))).missing())
+        third.reportedAt = NOW.minusSeconds(61);
+        assertThat(evaluate(both().withReady(Set.of("n3"))).missing())
                 .singleElement()
                 .asString()
                 .contains("n3 is Ready");
@@ -107,16 +107,16 @@ class CutOffReplicasTest extends EmergencyScene {
     void the_older_data_is_not_promoted_while_the_source_still_reaches_the_other_host() {
         target.quorum = false;
         target.mayPromote = false;
-        third.heardAt = NOW.minusSeconds(60);
+        third.reportedAt = NOW.minusSeconds(60);
         source.role = Role.SECONDARY;
-        source.heardAt = NOW;
-        assertThat(judge(primaryWroteToN3Only()).commands()).isEmpty();
-        assertThat(judge(primaryWroteToN3Only()).gaps())
+        source.reportedAt = NOW;
+        assertThat(evaluate(primaryWroteToN3Only()).commands()).isEmpty();
+        assertThat(evaluate(primaryWroteToN3Only()).gaps())
                 .isNotEmpty()
                 .allMatch(ProofGap::isTransient);
 
-        source.heardAt = NOW.minusSeconds(60);
-        assertThat(judge(primaryWroteToN3Only()).commands())
+        source.reportedAt = NOW.minusSeconds(60);
+        assertThat(evaluate(primaryWroteToN3Only()).commands())
                 .singleElement()
                 .asString()
                 .startsWith("on n2: ");
@@ -126,31 +126,31 @@ class CutOffReplicasTest extends EmergencyScene {
     void without_a_quorum_option_the_older_replica_has_to_be_taken_down_first() {
         target.quorumOption = "off";
         third.quorumOption = "off";
-        assertThat(judge().rule()).isEqualTo(Rule.F);
-        assertThat(judge().commands())
+        assertThat(evaluate().rule()).isEqualTo(Rule.F);
+        assertThat(evaluate().commands())
                 .extracting(DrbdCommand::text)
                 .containsExactly("on n2, which has older data: drbdadm down pvc-1");
         target.mayPromote = false;
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
     }
 
     @Test
     void that_its_disk_is_outdated_is_no_reason_to_leave_the_vm_down() {
         target.disk = DiskState.OUTDATED;
         target.mayPromote = false;
-        assertThat(judge().holds()).isTrue();
-        assertThat(judge().overridden()).containsExactly("n2 has no UpToDate disk");
+        assertThat(evaluate().holds()).isTrue();
+        assertThat(evaluate().overridden()).containsExactly("n2 has no UpToDate disk");
         confirmed = false;
-        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+        assertThat(EmergencyProof.vetoes(situation(both()))).isEmpty();
         assertMissing("n2 has no UpToDate disk");
     }
 
     @Test
-    void that_it_is_stand_alone_is_none_either() {
+    void a_standalone_connection_is_not_evidence_either() {
         target.connection = ConnectionState.STAND_ALONE;
         target.quorum = false;
         target.mayPromote = false;
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
         third.connection = ConnectionState.STAND_ALONE;
         assertNever("n3 is StandAlone toward n1");
     }
@@ -159,7 +159,7 @@ class CutOffReplicasTest extends EmergencyScene {
     void an_outdated_disk_forbids_the_start_where_no_host_is_known_to_have_more() {
         target.disk = DiskState.OUTDATED;
         target.lastInSync = NOW.minusSeconds(60);
-        assertThat(EmergencyProof.never(situation(both()))).as("both lost it together").isEmpty();
+        assertThat(EmergencyProof.vetoes(situation(both()))).as("both lost it together").isEmpty();
         target.lastInSync = NOW.minusSeconds(40);
         assertNever("Outdated");
         target.lastInSync = NOW.minusSeconds(3600);
@@ -169,17 +169,17 @@ class CutOffReplicasTest extends EmergencyScene {
 
     /** The agent of the host has restarted since, and cannot know. */
     @Test
-    void the_last_primary_tells_which_host_it_had_lost() {
+    void the_last_primary_reports_which_host_it_had_lost() {
         target.quorum = false;
         target.mayPromote = false;
         target.lastInSync = null;
-        assertThat(judge().overridden()).as("without that report").isEmpty();
-        assertThat(judge(primaryWroteToN3Only()).overridden())
+        assertThat(evaluate().overridden()).as("without that report").isEmpty();
+        assertThat(evaluate(primaryWroteToN3Only()).overridden())
                 .singleElement()
                 .asString()
                 .startsWith("n2 has older data");
         third.lastInSync = null;
-        assertThat(judge(primaryWroteToN3Only()).overridden())
+        assertThat(evaluate(primaryWroteToN3Only()).overridden())
                 .as("no agent remembers a time")
                 .singleElement()
                 .asString()
@@ -191,18 +191,18 @@ class CutOffReplicasTest extends EmergencyScene {
         target.disk = DiskState.OUTDATED;
         target.lastInSync = null;
         assertNever("Outdated");
-        assertThat(EmergencyProof.never(situation(primaryWroteToN3Only()))).isEmpty();
+        assertThat(EmergencyProof.vetoes(situation(primaryWroteToN3Only()))).isEmpty();
         third.lastInSync = NOW.minusSeconds(5);
-        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+        assertThat(EmergencyProof.vetoes(situation(both()))).isEmpty();
     }
 
     @Test
     void an_outdated_disk_does_not_end_the_wait_for_a_late_report_of_a_better_one() {
         target.disk = DiskState.OUTDATED;
-        third.heardAt = NOW.minusSeconds(8);
-        assertThat(judge().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
-        third.heardAt = NOW.minusSeconds(900);
-        assertThat(EmergencyProof.never(situation(both()))).anyMatch(gap -> !gap.isTransient());
+        third.reportedAt = NOW.minusSeconds(8);
+        assertThat(evaluate().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
+        third.reportedAt = NOW.minusSeconds(900);
+        assertThat(EmergencyProof.vetoes(situation(both()))).anyMatch(gap -> !gap.isTransient());
     }
 
     private Replication primaryWroteToN3Only() {
@@ -219,20 +219,20 @@ class CutOffReplicasTest extends EmergencyScene {
      * Both lost the source within seconds, and the one that was last may have a few writes more.
      */
     @Test
-    void people_are_told_to_use_the_host_that_lost_the_source_last() {
+    void the_advice_names_the_host_that_lost_the_source_last() {
         for (Node host : Set.of(target, third)) {
             host.disk = DiskState.CONSISTENT;
             host.quorum = false;
             host.mayPromote = false;
         }
         target.lastInSync = NOW.minusSeconds(64);
-        assertThat(judge().commands()).singleElement().asString().startsWith("on n3: ");
+        assertThat(evaluate().commands()).singleElement().asString().startsWith("on n3: ");
         assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of("n2"), NOW))
                 .singleElement()
                 .asString()
                 .startsWith("on n3: ");
         target.lastInSync = NOW.minusSeconds(56);
-        assertThat(judge().commands()).singleElement().asString().startsWith("on n2: ");
+        assertThat(evaluate().commands()).singleElement().asString().startsWith("on n2: ");
     }
 
     /** The VM has run on n2 since, so its data may be the newest. */
@@ -252,7 +252,7 @@ class CutOffReplicasTest extends EmergencyScene {
                         source.report("n1", "n2", SOURCE),
                         with(caughtUp, state -> peers(state, peers)),
                         third.report("n3", "n1", TARGET));
-        assertThat(judge(observed).overridden()).isEmpty();
+        assertThat(evaluate(observed).overridden()).isEmpty();
         assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n2"), NOW))
                 .singleElement()
                 .asString()
@@ -262,7 +262,7 @@ class CutOffReplicasTest extends EmergencyScene {
     @Test
     void hosts_that_lost_the_source_together_are_equal() {
         target.lastInSync = NOW.minusSeconds(50);
-        assertThat(judge().holds()).isTrue();
-        assertThat(judge().overridden()).isEmpty();
+        assertThat(evaluate().holds()).isTrue();
+        assertThat(evaluate().overridden()).isEmpty();
     }
 }

@@ -29,14 +29,14 @@ class EmergencyProofTest extends EmergencyScene {
 
     @Test
     void a_quorum_at_the_target_proves_that_no_other_site_writes() {
-        assertThat(judge()).isEqualTo(new Evidence(Rule.Q, List.of(), List.of()));
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.Q, List.of(), List.of()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"majority", "all", "2", "3"})
     void any_majority_will_do(String quorum) {
         target.quorumOption = quorum;
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
     }
 
     @ParameterizedTest
@@ -70,55 +70,55 @@ class EmergencyProofTest extends EmergencyScene {
         source.quorumWithoutPeer = null;
         assertMissing("cannot tell whether quorum on n1 was forced");
         confirmed = true;
-        assertThat(judge()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
         confirmed = false;
         source.quorum = false;
-        assertThat(judge()).isEqualTo(new Evidence(Rule.Q, List.of(), List.of()));
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.Q, List.of(), List.of()));
     }
 
     @Test
-    void a_humans_word_stands_in_for_the_quorum_and_for_nothing_else() {
+    void a_confirmation_replaces_the_quorum_and_nothing_else() {
         target.quorumOption = "off";
         confirmed = true;
-        assertThat(judge()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
-        source.heardAt = NOW;
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
+        source.reportedAt = NOW;
         assertMissing("is still in use on n1");
         source.role = Role.SECONDARY;
         source.open = true;
         assertMissing("is still in use on n1");
         source.open = false;
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
     }
 
     @Test
-    void where_drbd_refuses_to_be_written_a_human_has_to_tell_it() {
+    void a_user_must_promote_a_disk_that_drbd_refuses_to_write() {
         target.quorum = false;
         target.mayPromote = false;
         confirmed = true;
-        assertThat(judge().rule()).isEqualTo(Rule.F);
-        assertThat(judge().gaps()).isEmpty();
-        assertThat(DrbdCommands.texts(judge().commands()))
+        assertThat(evaluate().rule()).isEqualTo(Rule.F);
+        assertThat(evaluate().gaps()).isEmpty();
+        assertThat(DrbdCommands.texts(evaluate().commands()))
                 .containsExactly("on n2: drbdadm primary --force pvc-1 && drbdadm secondary pvc-1");
         target.role = Role.PRIMARY;
         target.quorum = true;
-        assertThat(DrbdCommands.texts(judge().commands()))
+        assertThat(DrbdCommands.texts(evaluate().commands()))
                 .containsExactly("on n2: drbdadm secondary pvc-1");
         target.role = Role.SECONDARY;
         target.mayPromote = true;
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
     }
 
     @Test
-    void a_disk_that_is_unsure_for_want_of_a_quorum_may_be_forced_by_who_is_sure() {
+    void a_disk_that_is_in_doubt_without_a_quorum_may_be_forced_after_a_confirmation() {
         target.disk = DiskState.CONSISTENT;
         target.quorum = false;
         target.mayPromote = false;
         assertMissing("has no UpToDate disk");
         confirmed = true;
-        assertThat(judge().missing()).isEmpty();
-        assertThat(judge().commands()).hasSize(1);
-        sourceAnswers = true;
-        source.heardAt = NOW;
+        assertThat(evaluate().missing()).isEmpty();
+        assertThat(evaluate().commands()).hasSize(1);
+        sourceReachable = true;
+        source.reportedAt = NOW;
         assertMissing("has no UpToDate disk");
     }
 
@@ -130,12 +130,12 @@ class EmergencyProofTest extends EmergencyScene {
         target.disk = DiskState.CONSISTENT;
         target.mayPromote = false;
         confirmed = true;
-        assertThat(judge().gaps())
+        assertThat(evaluate().gaps())
                 .singleElement()
-                .satisfies(lack -> assertThat(lack.isTransient()).isTrue());
+                .satisfies(gap -> assertThat(gap.isTransient()).isTrue());
         waited = true;
-        assertThat(judge().missing()).isEmpty();
-        assertThat(judge().commands()).hasSize(1);
+        assertThat(evaluate().missing()).isEmpty();
+        assertThat(evaluate().commands()).hasSize(1);
         confirmed = false;
         assertMissing("has no UpToDate disk");
     }
@@ -144,19 +144,19 @@ class EmergencyProofTest extends EmergencyScene {
     void a_number_is_a_majority_of_the_replicas_with_a_disk() {
         target.quorumOption = "2";
         target.morePeers = 1;
-        assertThat(judge().holds()).as("2 of 3").isTrue();
+        assertThat(evaluate().holds()).as("2 of 3").isTrue();
         target.morePeers = 2;
         assertMissing("quorum is 2");
         target.clients = true;
-        assertThat(judge().holds()).as("2 of 2, and two without a disk").isTrue();
+        assertThat(evaluate().holds()).as("2 of 2, and two without a disk").isTrue();
     }
 
     @Test
-    void a_quorum_that_is_shared_with_a_silent_source_proves_nothing() {
+    void a_quorum_that_is_shared_with_an_unreachable_source_proves_nothing() {
         target.connection = ConnectionState.CONNECTED;
         assertMissing("is connected to");
         confirmed = true;
-        assertThat(judge().rule()).isEqualTo(Rule.F);
+        assertThat(evaluate().rule()).isEqualTo(Rule.F);
     }
 
     @Test
@@ -169,7 +169,7 @@ class EmergencyProofTest extends EmergencyScene {
         target.peerRole = Role.UNKNOWN;
         assertNever("split brain suspected");
         source.role = Role.SECONDARY;
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
         target.disk = DiskState.OUTDATED;
         assertNever("Outdated");
         target.disk = DiskState.INCONSISTENT;
@@ -180,7 +180,7 @@ class EmergencyProofTest extends EmergencyScene {
             assertNever("suspended (" + why);
         }
         target.suspended = "quorum";
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
         target.suspended = "no";
         target.ioFailures = true;
         assertNever("I/O failures are forced");
@@ -194,12 +194,12 @@ class EmergencyProofTest extends EmergencyScene {
     void no_start_without_a_complete_disk(DiskState disk) {
         target.disk = disk;
         confirmed = true;
-        assertThat(judge().missing()).isNotEmpty();
+        assertThat(evaluate().missing()).isNotEmpty();
     }
 
     /** The runbook's way out if the newer data are lost for good. */
     @Test
-    void older_data_start_once_a_person_has_declared_them_as_good() {
+    void a_vm_starts_on_older_data_once_a_user_has_promoted_it() {
         confirmed = true;
         target.disk = DiskState.OUTDATED;
         target.quorum = false;
@@ -210,7 +210,7 @@ class EmergencyProofTest extends EmergencyScene {
         target.quorum = true;
         target.quorumWithoutPeer = true;
         target.mayPromote = true;
-        assertThat(judge()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
         confirmed = false;
         assertMissing("was forced, so it does not rule out");
     }
@@ -236,7 +236,7 @@ class EmergencyProofTest extends EmergencyScene {
         Volume failed = new Volume(1, Word.of(DiskState.DISKLESS), true, false, 0L, 0L, false);
         NodeReport half = with(whole, s -> volumes(s, List.of(s.volumes().getFirst(), failed)));
         assertThat(
-                        judge(
+                        evaluate(
                                         new Replication(
                                                 List.of(two.volumes().getFirst(), data),
                                                 List.of(two.reports().getFirst(), half)))
@@ -249,50 +249,50 @@ class EmergencyProofTest extends EmergencyScene {
     }
 
     @Test
-    void silence_and_old_words_prove_nothing() {
-        target.heardAt = NOW.minusSeconds(4);
+    void missing_and_stale_reports_prove_nothing() {
+        target.reportedAt = NOW.minusSeconds(4);
         assertMissing("the node agent on n2 is not reporting");
-        target.heardAt = NOW;
+        target.reportedAt = NOW;
         target.seenThrough = 199;
         assertMissing("has not reported since the source was fenced");
         target.seenThrough = 200;
-        assertThat(judge(replication(source.report("n1", "n2", SOURCE))).missing())
+        assertThat(evaluate(replication(source.report("n1", "n2", SOURCE))).missing())
                 .contains(
                         "disk vm-disk of VM vm: no node of cluster2 has reported a replica (DRBD"
                                 + " pvc-1)");
-        assertThat(judge(new Replication(List.of(), List.of())).missing())
+        assertThat(evaluate(new Replication(List.of(), List.of())).missing())
                 .containsExactly(
                         "the VMs have no disks, so DRBD cannot tell whether they are running on cluster1");
         GroupVolume lost = new GroupVolume("vm", "disk", Optional.empty(), 0, "no PVC");
-        assertThat(judge(new Replication(List.of(lost), List.of())).missing())
+        assertThat(evaluate(new Replication(List.of(lost), List.of())).missing())
                 .contains("disk disk of VM vm: no PVC");
     }
 
     @Test
-    void a_source_that_answers_is_stopped_as_in_a_planned_move() {
-        sourceAnswers = true;
+    void a_reachable_source_is_stopped_as_in_a_planned_failover() {
+        sourceReachable = true;
         target.connection = ConnectionState.CONNECTED;
         target.peerRole = Role.PRIMARY;
         source.connection = ConnectionState.CONNECTED;
-        source.heardAt = NOW;
+        source.reportedAt = NOW;
         source.seenThrough = 100;
         assertMissing("has not been checked for running VMs yet");
-        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+        assertThat(EmergencyProof.vetoes(situation(both()))).isEmpty();
         inspection = Optional.of(GONE);
         assertMissing("n1 is Primary");
         source.role = Role.SECONDARY;
         target.peerRole = Role.SECONDARY;
-        assertThat(judge()).isEqualTo(new Evidence(Rule.R, List.of(), List.of()));
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.R, List.of(), List.of()));
         inspection = Optional.of(new SourceInspection(List.of("vm"), List.of(), List.of()));
         assertMissing("VMI vm still exists");
     }
 
     @Test
-    void where_replication_is_cut_the_word_of_the_sources_api_is_enough() {
-        sourceAnswers = true;
+    void the_api_server_of_the_source_suffices_when_replication_is_cut() {
+        sourceReachable = true;
         inspection = Optional.of(GONE);
         target.quorumOption = "off";
-        assertThat(judge()).isEqualTo(new Evidence(Rule.R, List.of(), List.of()));
+        assertThat(evaluate()).isEqualTo(new Evidence(Rule.R, List.of(), List.of()));
         inspection = Optional.empty();
         assertMissing("has not been checked");
     }

@@ -38,7 +38,7 @@ abstract class EmergencyScene {
     final Node third = new Node();
     boolean three;
     boolean waited;
-    boolean sourceAnswers;
+    boolean sourceReachable;
     boolean confirmed;
     Optional<SourceInspection> inspection = Optional.empty();
 
@@ -48,36 +48,36 @@ abstract class EmergencyScene {
         target.peerRole = Role.UNKNOWN;
         source.connection = ConnectionState.CONNECTING;
         source.role = Role.PRIMARY;
-        source.heardAt = NOW.minusSeconds(60);
+        source.reportedAt = NOW.minusSeconds(60);
         source.seenThrough = 50;
     }
 
     void theSourceIsStoppedAndConnected() {
-        sourceAnswers = true;
+        sourceReachable = true;
         inspection = Optional.of(GONE);
         target.connection = ConnectionState.CONNECTED;
         target.peerRole = Role.SECONDARY;
         source.connection = ConnectionState.CONNECTED;
         source.role = Role.SECONDARY;
-        source.heardAt = NOW;
+        source.reportedAt = NOW;
         source.seenThrough = 100;
     }
 
     void assertMissing(String words) {
-        assertThat(judge().missing()).anyMatch(m -> m.contains(words));
+        assertThat(evaluate().missing()).anyMatch(m -> m.contains(words));
     }
 
     void assertNever(String words) {
-        assertThat(EmergencyProof.never(situation(both())))
+        assertThat(EmergencyProof.vetoes(situation(both())))
                 .anyMatch(m -> m.message().contains(words));
         assertMissing(words);
     }
 
-    Evidence judge() {
-        return judge(both());
+    Evidence evaluate() {
+        return evaluate(both());
     }
 
-    Evidence judge(Replication replication) {
+    Evidence evaluate(Replication replication) {
         return EmergencyProof.evaluate(situation(replication));
     }
 
@@ -95,7 +95,7 @@ abstract class EmergencyScene {
                 SOURCE,
                 TARGET,
                 Optional.of(CLOSED_AT),
-                sourceAnswers,
+                sourceReachable,
                 inspection,
                 confirmed,
                 waited,
@@ -114,7 +114,7 @@ abstract class EmergencyScene {
         boolean mayPromote = true;
         @Nullable Boolean quorumWithoutPeer = false;
         @Nullable String quorumOption = "majority";
-        Instant heardAt = NOW;
+        Instant reportedAt = NOW;
         long seenThrough = 200;
         int morePeers;
         ConnectionState toThem = ConnectionState.CONNECTED;
@@ -193,7 +193,7 @@ abstract class EmergencyScene {
                     at.equals(SOURCE) ? "site1" : "site2",
                     node,
                     state,
-                    new Heartbeat.Received("run-1", heardAt, true),
+                    new Heartbeat.Received("run-1", reportedAt, true),
                     seenThrough);
         }
     }

@@ -41,7 +41,7 @@ class LossMeasurementTest {
     }
 
     @Test
-    void a_replica_that_reconnects_by_itself_had_no_writes_of_its_own() {
+    void a_replica_that_reconnects_automatically_had_no_writes_of_its_own() {
         assertThat(observe(1)).isEmpty();
         reconnect();
         assertThat(text()).isEqualTo("none (measured after the site returned)");
@@ -86,7 +86,7 @@ class LossMeasurementTest {
     }
 
     @Test
-    void a_return_that_nobody_watched_proves_nothing() {
+    void an_unobserved_return_proves_nothing() {
         reconnect();
         assertMissed();
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class MismatchedVolumesTest {
 
     @Test
-    void a_claim_is_one_disk_only_if_it_leads_to_one_volume_at_both_sites() {
+    void a_pvc_is_one_disk_only_if_it_leads_to_one_volume_at_both_sites() {
         assertThat(of(volume("root", "pvc-1", 0), volume("data", "pvc-2", 0))).isEmpty();
         assertThat(of(volume("root", "pvc-1", 0), volume("root", "pvc-0", 0)))
                 .containsExactly(

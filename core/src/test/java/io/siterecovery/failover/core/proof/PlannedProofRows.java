@@ -224,10 +224,15 @@ public final class PlannedProofRows {
     private static List<Row> asLinstorMakesThem() {
         Peer near = client("c1", CONNECTED, Role.SECONDARY);
         Peer far = client("c1", CONNECTING, Role.UNKNOWN);
-        NodeReport silent = heard(client(TARGET, "c1"), new Heartbeat.Missing(), -1);
+        NodeReport notReporting = heard(client(TARGET, "c1"), new Heartbeat.Missing(), -1);
         return List.of(
                 row("nothing but two replicas", Fault.NONE, S, T),
-                row("a tie-breaker at the target", Fault.NONE, to(S, near), to(T, near), silent),
+                row(
+                        "a tie-breaker at the target",
+                        Fault.NONE,
+                        to(S, near),
+                        to(T, near),
+                        notReporting),
                 row(
                         "one at the source",
                         Fault.NONE,
@@ -235,7 +240,7 @@ public final class PlannedProofRows {
                         to(T, near),
                         client(SOURCE, "c1")),
                 row("one on neither site", Fault.NONE, to(S, near), to(T, near)),
-                row("one that is not connected", Fault.NONE, to(S, near), to(T, far), silent),
+                row("one that is not connected", Fault.NONE, to(S, near), to(T, far), notReporting),
                 row("one on neither site that is down", Fault.NONE, to(S, far), to(T, far)),
                 row(
                         "a verification",

@@ -19,8 +19,8 @@ class QuorumEvidenceTest {
     @Test
     void a_diskless_node_counts_even_if_only_its_peers_have_reported_it() {
         List<NodeReport> others = all.reports().stream().filter(r -> !r.equals(client)).toList();
-        Host silent = new Host(source, "a2", client.heartbeat());
-        assertThat(writers(new Replication(all.volumes(), others, Set.of(), List.of(silent))))
+        Host unreachable = new Host(source, "a2", client.heartbeat());
+        assertThat(writers(new Replication(all.volumes(), others, Set.of(), List.of(unreachable))))
                 .containsExactly("a2");
     }
 

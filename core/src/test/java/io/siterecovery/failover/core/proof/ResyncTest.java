@@ -49,7 +49,7 @@ class ResyncTest {
     }
 
     @Test
-    void a_silent_agent_knows_of_no_resync() {
+    void an_agent_that_is_not_reporting_shows_no_resync() {
         NodeReport source = syncing(sourceReport(), ReplicationState.SYNC_SOURCE, 1, 1L);
         assertThat(of(NOW.plusSeconds(60), source, targetReport())).isEmpty();
     }

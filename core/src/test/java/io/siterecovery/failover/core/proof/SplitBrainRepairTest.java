@@ -60,7 +60,7 @@ class SplitBrainRepairTest {
 
     /** The VM ran on n1 after the loss, and then on n2 of the same site. */
     @Test
-    void a_host_of_the_holder_yields_to_the_one_that_the_vm_uses_now() {
+    void a_host_of_the_active_site_yields_to_the_one_that_the_vm_uses_now() {
         NodeReport there = target();
         NodeReport used =
                 new NodeReport(
@@ -130,12 +130,12 @@ class SplitBrainRepairTest {
                 100);
     }
 
-    private List<String> commands(ClusterId holder) {
-        return commands(replication(source(), target()), holder);
+    private List<String> commands(ClusterId activeSite) {
+        return commands(replication(source(), target()), activeSite);
     }
 
-    private static List<String> commands(Replication replication, ClusterId holder) {
-        return DrbdCommands.texts(new SplitBrainRepair(replication, holder, NOW).commands());
+    private static List<String> commands(Replication replication, ClusterId activeSite) {
+        return DrbdCommands.texts(new SplitBrainRepair(replication, activeSite, NOW).commands());
     }
 
     private NodeReport source() {

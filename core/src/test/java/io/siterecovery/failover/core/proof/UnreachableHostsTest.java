@@ -24,31 +24,31 @@ class UnreachableHostsTest extends EmergencyScene {
 
     /** The site's last state of this host is from before its death. */
     @Test
-    void a_humans_word_is_taken_for_a_dead_host_of_a_source_that_answers() {
-        sourceAnswers = true;
+    void a_confirmation_covers_a_dead_host_of_a_reachable_source() {
+        sourceReachable = true;
         inspection = Optional.of(GONE);
         target.disk = DiskState.CONSISTENT;
         target.quorum = false;
         target.mayPromote = false;
         assertMissing("has no UpToDate disk");
         confirmed = true;
-        assertThat(judge().missing()).isEmpty();
-        assertThat(judge().rule()).isEqualTo(Rule.F);
-        assertThat(judge().commands()).hasSize(1);
+        assertThat(evaluate().missing()).isEmpty();
+        assertThat(evaluate().rule()).isEqualTo(Rule.F);
+        assertThat(evaluate().commands()).hasSize(1);
     }
 
     /** A host of the target died before the source did, so its last report is older. */
     @Test
-    void a_silent_host_says_nothing_of_now_and_is_passed_over_by_a_humans_word() {
-        third.heardAt = NOW.minusSeconds(900);
+    void an_unreachable_host_proves_nothing_and_is_skipped_after_a_confirmation() {
+        third.reportedAt = NOW.minusSeconds(900);
         third.peerRole = Role.PRIMARY;
         three = true;
-        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
-        assertThat(judge().missing())
+        assertThat(EmergencyProof.vetoes(situation(both()))).isEmpty();
+        assertThat(evaluate().missing())
                 .containsExactly(
                         "disk vm-disk of VM vm: the node agent on n3 is not reporting (DRBD pvc-1)");
         confirmed = true;
-        assertThat(judge())
+        assertThat(evaluate())
                 .isEqualTo(
                         new Evidence(
                                 Rule.Q,
@@ -56,25 +56,25 @@ class UnreachableHostsTest extends EmergencyScene {
                                 List.of(),
                                 List.of("the node agent on n3 is not reporting")));
         target.quorumOption = "off";
-        assertThat(judge().rule()).isEqualTo(Rule.F);
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().rule()).isEqualTo(Rule.F);
+        assertThat(evaluate().holds()).isTrue();
         target.disk = DiskState.OUTDATED;
         assertNever("Outdated");
         target.disk = DiskState.UP_TO_DATE;
-        target.heardAt = NOW.minusSeconds(900);
-        assertThat(judge().missing()).hasSize(2);
+        target.reportedAt = NOW.minusSeconds(900);
+        assertThat(evaluate().missing()).hasSize(2);
     }
 
     /** A late heartbeat of the only healthy host must not end a proof that it could still give. */
     @Test
     void a_dead_host_is_no_reason_to_give_up_while_another_may_speak_again() {
         three = true;
-        third.heardAt = NOW.minusSeconds(900);
-        target.heardAt = NOW.minusSeconds(4);
+        third.reportedAt = NOW.minusSeconds(900);
+        target.reportedAt = NOW.minusSeconds(4);
         confirmed = true;
-        assertThat(judge().gaps()).hasSize(2).allMatch(ProofGap::isTransient);
+        assertThat(evaluate().gaps()).hasSize(2).allMatch(ProofGap::isTransient);
         confirmed = false;
-        assertThat(judge().gaps()).as("all hosts are asked").anyMatch(l -> !l.isTransient());
+        assertThat(evaluate().gaps()).as("all hosts are asked").anyMatch(l -> !l.isTransient());
     }
 
     @Test
@@ -90,7 +90,7 @@ class UnreachableHostsTest extends EmergencyScene {
         third.disk = DiskState.CONSISTENT;
         third.quorum = false;
         third.mayPromote = false;
-        assertThat(judge().missing()).isEmpty();
+        assertThat(evaluate().missing()).isEmpty();
     }
 
     @Test
@@ -99,7 +99,7 @@ class UnreachableHostsTest extends EmergencyScene {
         confirmed = true;
         target.quorum = false;
         target.mayPromote = false;
-        third.heardAt = NOW.minusSeconds(5);
+        third.reportedAt = NOW.minusSeconds(5);
         NodeReport last = new Node().report("n4", "n1", TARGET);
         NodeReport withoutModule =
                 new NodeReport(
@@ -112,7 +112,7 @@ class UnreachableHostsTest extends EmergencyScene {
                         last.acknowledgedOffset());
 
         Evidence evidence =
-                judge(
+                evaluate(
                         replication(
                                 source.report("n1", "n2", SOURCE),
                                 target.report("n2", "n1", TARGET),
@@ -134,7 +134,7 @@ class UnreachableHostsTest extends EmergencyScene {
                     new Replication.Heartbeat.Received(
                             "run-2", NOW, false, true, Optional.of(NOW.minusSeconds(seconds)));
             Evidence evidence =
-                    judge(
+                    evaluate(
                             replication(
                                     source.report("n1", "n2", SOURCE),
                                     target.report("n2", "n1", TARGET),
@@ -155,9 +155,9 @@ class UnreachableHostsTest extends EmergencyScene {
         target.disk = DiskState.INCONSISTENT;
         target.connection = ConnectionState.CONNECTED;
         for (int silentSeconds : List.of(4, 29, 31)) {
-            third.heardAt = NOW.minusSeconds(silentSeconds);
+            third.reportedAt = NOW.minusSeconds(silentSeconds);
             Evidence evidence =
-                    judge(
+                    evaluate(
                             replication(
                                     source.report("n1", "n2", SOURCE),
                                     target.report("n2", "n3", TARGET),
@@ -171,19 +171,19 @@ class UnreachableHostsTest extends EmergencyScene {
 
     /** If Kafka or the control plane was down, no single host is at fault. */
     @Test
-    void where_no_host_is_heard_their_records_are_late_and_waited_for() {
+    void if_no_host_is_reporting_the_proof_waits_for_late_records() {
         three = true;
         confirmed = true;
-        third.heardAt = NOW.minusSeconds(900);
-        target.heardAt = NOW.minusSeconds(900);
-        assertThat(judge().gaps()).hasSize(2).allMatch(ProofGap::isTransient);
-        target.heardAt = NOW;
+        third.reportedAt = NOW.minusSeconds(900);
+        target.reportedAt = NOW.minusSeconds(900);
+        assertThat(evaluate().gaps()).hasSize(2).allMatch(ProofGap::isTransient);
+        target.reportedAt = NOW;
         target.disk = DiskState.INCONSISTENT;
-        assertThat(judge().gaps()).noneMatch(ProofGap::isTransient);
+        assertThat(evaluate().gaps()).noneMatch(ProofGap::isTransient);
     }
 
     @Test
-    void where_the_group_is_people_are_told_what_to_type_once_the_other_site_is_silent() {
+    void the_active_site_gets_the_commands_to_run_once_the_other_site_is_unreachable() {
         target.disk = DiskState.CONSISTENT;
         target.quorum = false;
         target.mayPromote = false;
@@ -194,7 +194,7 @@ class UnreachableHostsTest extends EmergencyScene {
         target.disk = DiskState.OUTDATED;
         assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of(), NOW)).isEmpty();
         target.disk = DiskState.CONSISTENT;
-        source.heardAt = NOW;
+        source.reportedAt = NOW;
         assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of(), NOW)).isEmpty();
     }
 
@@ -263,18 +263,18 @@ class UnreachableHostsTest extends EmergencyScene {
     void one_host_with_suspended_io_does_not_block_while_another_can_write() {
         three = true;
         third.suspended = "user";
-        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+        assertThat(EmergencyProof.vetoes(situation(both()))).isEmpty();
         assertMissing("I/O on n3 is suspended (user)");
         confirmed = true;
-        assertThat(judge().overridden())
+        assertThat(evaluate().overridden())
                 .singleElement()
                 .asString()
                 .startsWith("I/O on n3 is suspended (user)");
-        assertThat(judge().holds()).isTrue();
+        assertThat(evaluate().holds()).isTrue();
     }
 
     @Test
-    void a_live_writer_that_any_host_sees_is_never_passed_over() {
+    void a_live_writer_that_any_host_sees_is_never_skipped() {
         three = true;
         confirmed = true;
         third.peerRole = Role.PRIMARY;
@@ -282,46 +282,46 @@ class UnreachableHostsTest extends EmergencyScene {
     }
 
     @Test
-    void a_source_that_answers_and_lost_a_host_is_left_on_a_humans_word_too() {
+    void a_reachable_source_that_lost_a_host_can_be_left_after_a_confirmation() {
         theSourceIsStoppedAndConnected();
         three = true;
-        third.heardAt = NOW.minusSeconds(900);
+        third.reportedAt = NOW.minusSeconds(900);
         assertMissing("the node agent on n3 is not reporting");
         confirmed = true;
-        assertThat(judge().missing()).isEmpty();
-        assertThat(judge().rule()).isEqualTo(Rule.R);
+        assertThat(evaluate().missing()).isEmpty();
+        assertThat(evaluate().rule()).isEqualTo(Rule.R);
     }
 
     @Test
-    void a_replica_that_still_resyncs_beside_a_complete_one_is_left_out_on_a_humans_word() {
+    void a_replica_that_still_resyncs_beside_a_complete_one_is_left_out_on_a_confirmation() {
         theSourceIsStoppedAndConnected();
         three = true;
         third.disk = DiskState.INCONSISTENT;
         assertMissing("disk on n3 is Inconsistent");
         confirmed = true;
-        assertThat(judge().missing()).isEmpty();
+        assertThat(evaluate().missing()).isEmpty();
         target.disk = DiskState.INCONSISTENT;
         assertMissing("disk on n3 is Inconsistent");
     }
 
     /** The host was off when the disk was created, so its agent never reported the disk. */
     @Test
-    void a_dead_host_that_never_told_of_the_disk_is_passed_over_by_a_humans_word() {
+    void a_dead_host_that_never_reported_the_disk_is_skipped_after_a_confirmation() {
         theSourceIsStoppedAndConnected();
         target.morePeers = 1;
         target.toThem = ConnectionState.CONNECTING;
         assertMissing("x0 has a replica but has not reported it");
         confirmed = true;
-        assertThat(judge().missing()).isEmpty();
-        assertThat(judge().overridden())
+        assertThat(evaluate().missing()).isEmpty();
+        assertThat(evaluate().overridden())
                 .containsExactly("x0 is disconnected and never reported the disk");
         target.toThem = ConnectionState.CONNECTED;
         assertMissing("x0 has a replica but has not reported it");
     }
 
     @Test
-    void a_dead_host_of_the_source_that_never_told_of_the_disk_may_have_been_its_writer() {
-        sourceAnswers = true;
+    void a_dead_host_of_the_source_that_never_reported_the_disk_may_have_been_its_writer() {
+        sourceReachable = true;
         inspection = Optional.of(GONE);
         confirmed = true;
         waited = true;
@@ -332,7 +332,7 @@ class UnreachableHostsTest extends EmergencyScene {
         Replication observed =
                 new Replication(
                         replication(alone).volumes(), List.of(alone), Set.of(), List.of(dead));
-        Evidence evidence = judge(observed);
+        Evidence evidence = evaluate(observed);
         assertThat(evidence.rule()).isEqualTo(Rule.F);
         assertThat(evidence.missing()).isEmpty();
         assertThat(evidence.commands()).singleElement().asString().contains("on n2: ");

@@ -51,9 +51,9 @@ class EligibilityTest {
 
     @Test
     void plans_each_disk_for_both_clusters() {
-        Eligibility.Result answer = answer();
-        assertThat(answer.faults()).isEmpty();
-        Planned disk = Objects.requireNonNull(answer.volumes().get("web-disk"));
+        Eligibility.Result result = answer();
+        assertThat(result.faults()).isEmpty();
+        Planned disk = Objects.requireNonNull(result.volumes().get("web-disk"));
         assertThat(disk.here().sourcePVC()).isEqualTo("web-disk");
         assertThat(disk.here().role()).isEqualTo("Primary");
         assertThat(Objects.requireNonNull(disk.here().peer()).endpoint())

@@ -60,7 +60,7 @@ class InPlaceProtectionTest {
     }
 
     @Test
-    void a_vm_that_is_slow_to_start_is_told_of_the_taint_only_by_the_scheduler() {
+    void a_slow_start_is_blamed_on_the_taint_only_if_the_scheduler_names_it() {
         world.until("StartingVM");
         world.use = Use.FRONTEND;
         world.halted = false;
@@ -74,8 +74,8 @@ class InPlaceProtectionTest {
     @Test
     void a_replica_whose_status_was_withdrawn_does_not_count_as_replicating() {
         world.settle();
-        DrbdVolumeStatus was = world.told;
-        world.told =
+        DrbdVolumeStatus was = world.reported;
+        world.reported =
                 new DrbdVolumeStatus(
                         was.observedGeneration(),
                         "Pending",
@@ -103,7 +103,7 @@ class InPlaceProtectionTest {
     }
 
     @Test
-    void users_are_told_to_keep_the_original_pvc() {
+    void the_status_advises_keeping_the_original_pvc() {
         world.settle();
         assertThat(world.status.message()).contains("Do not delete the VM's original PVCs");
     }

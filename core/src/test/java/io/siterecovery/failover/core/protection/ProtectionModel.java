@@ -77,7 +77,7 @@ final class ProtectionModel {
     @Nullable DrbdVolumeSpec specThere;
     private int specGeneration;
     DrbdVolumeStatus toldThere = DrbdVolumeStatus.NONE;
-    DrbdVolumeStatus told = DrbdVolumeStatus.NONE;
+    DrbdVolumeStatus reported = DrbdVolumeStatus.NONE;
 
     ProtectionModel(boolean inPlace) {
         this.inPlace = inPlace;
@@ -97,7 +97,9 @@ final class ProtectionModel {
                         .findFirst()
                         .orElse(new Disk(CLAIM, CLAIM, null));
         return new Volume(
-                disk, replica("cluster1", spec, told), replica("cluster2", specThere, toldThere));
+                disk,
+                replica("cluster1", spec, reported),
+                replica("cluster2", specThere, toldThere));
     }
 
     private Replica replica(String cluster, @Nullable DrbdVolumeSpec its, DrbdVolumeStatus said) {
@@ -120,7 +122,7 @@ final class ProtectionModel {
                         halted && !guest,
                         guest,
                         halted,
-                        meantToRun(),
+                        shouldRun(),
                         inPlace && guest && guestUses == Use.OWN && use == Use.OWN,
                         inPlace && guest && guestUses == Use.FRONTEND && use == Use.OWN,
                         problem,
@@ -129,7 +131,7 @@ final class ProtectionModel {
                 Optional.empty());
     }
 
-    boolean meantToRun() {
+    boolean shouldRun() {
         return !halted || stoppedByUs;
     }
 
@@ -179,7 +181,7 @@ final class ProtectionModel {
             case ProtectionStep.StartOn(Disks disks) -> {
                 if (sameVm) {
                     use = disks == Disks.FRONTEND ? Use.FRONTEND : backing();
-                    halt(!meantToRun());
+                    halt(!shouldRun());
                     stoppedByUs = false;
                 }
             }
@@ -189,7 +191,7 @@ final class ProtectionModel {
                 specThere = null;
                 toldThere = DrbdVolumeStatus.NONE;
                 specGeneration++;
-                told = DrbdVolumeStatus.NONE;
+                reported = DrbdVolumeStatus.NONE;
                 open = false;
             }
             case ProtectionStep.RemoveFinalizer() -> gone = deleting;
@@ -269,8 +271,14 @@ final class ProtectionModel {
         boolean isComplete = connected || !copies;
         open = inUse || (here.isCutOver() && isComplete);
         String phase = open ? "Ready" : isComplete ? "Synced" : "Syncing";
-        told = tell(failsHere ? "Failed" : phase, CLAIM + "-backing", "UpToDate", connected, null);
-        toldThere = told;
+        reported =
+                report(
+                        failsHere ? "Failed" : phase,
+                        CLAIM + "-backing",
+                        "UpToDate",
+                        connected,
+                        null);
+        toldThere = reported;
     }
 
     private void replicateInPlace(DrbdVolumeSpec here, DrbdVolumeSpec there, boolean inUse) {
@@ -286,10 +294,10 @@ final class ProtectionModel {
         if (linked && faultThere == null && roundsToSync > 0) {
             roundsToSync--;
         }
-        told = tell(open ? "Ready" : "Prepared", CLAIM, diskHere, linked, "10.0.1.1:7001");
+        reported = report(open ? "Ready" : "Prepared", CLAIM, diskHere, linked, "10.0.1.1:7001");
         String phase = !there.isCutOver() ? "Prepared" : roundsToSync > 0 ? "Syncing" : "Ready";
         toldThere =
-                tell(
+                report(
                         faultThere == null ? phase : "Failed",
                         CLAIM + "-backing",
                         roundsToSync > 0 ? "Inconsistent" : "UpToDate",
@@ -297,7 +305,7 @@ final class ProtectionModel {
                         "10.0.2.1:7002");
     }
 
-    private DrbdVolumeStatus tell(
+    private DrbdVolumeStatus report(
             String phase, String backing, String disk, boolean linked, @Nullable String endpoint) {
         return new DrbdVolumeStatus(
                 (long) specGeneration,

@@ -97,7 +97,7 @@ class ProtectionPolicyTest {
     }
 
     @Test
-    void a_silent_operator_is_named_and_the_vm_is_left_alone() {
+    void an_unresponsive_operator_is_named_and_the_vm_is_unchanged() {
         world.until("CreatingDRBD");
         world.operatorAnswers = false;
         for (int i = 0; i < 40; i++) {
@@ -199,7 +199,7 @@ class ProtectionPolicyTest {
             Deque<Decision> late = new ArrayDeque<>();
             try {
                 for (int i = 0; i < 150 && !troubled.gone; i++) {
-                    trouble(troubled, random, late);
+                    problem(troubled, random, late);
                 }
                 boolean deleted = troubled.deleting;
                 troubled.now = troubled.now.plus(Duration.ofHours(2));
@@ -215,7 +215,7 @@ class ProtectionPolicyTest {
         }
     }
 
-    private static void trouble(ProtectionModel world, Random random, Deque<Decision> late) {
+    private static void problem(ProtectionModel world, Random random, Deque<Decision> late) {
         switch (random.nextInt(12)) {
             case 0, 1, 2, 3, 4 -> {
                 Decision decision = world.decide();

@@ -74,7 +74,7 @@ class RequestPolicyTest {
     }
 
     @Test
-    void a_request_that_a_backup_brings_back_without_its_status_is_no_new_order() {
+    void a_request_restored_from_a_backup_without_its_status_is_not_new() {
         CustomResourceFact restored =
                 fact("request", List.of(), null, NONE, false, Map.of(ApiGroups.TAKEN_ON, "before"));
         assertThat(step(restored, null))
@@ -94,13 +94,14 @@ class RequestPolicyTest {
 
     @Test
     void a_reported_result_stays_when_a_backup_restores_the_operation() {
-        String told = "{\"state\": \"Completed\", \"finishedAt\": \"2026-01-01T00:00:00Z\"}";
-        String refused = told.replace("Completed", "Failed").replace("2026-01-01", "2026-01-02");
-        assertThat(step(request(told), operation(refused))).isEqualTo(new Step.Nothing());
-        assertThat(step(held(request(told)), operation(refused)))
+        String reported = "{\"state\": \"Completed\", \"finishedAt\": \"2026-01-01T00:00:00Z\"}";
+        String refused =
+                reported.replace("Completed", "Failed").replace("2026-01-01", "2026-01-02");
+        assertThat(step(request(reported), operation(refused))).isEqualTo(new Step.Nothing());
+        assertThat(step(held(request(reported)), operation(refused)))
                 .isInstanceOf(Step.RemoveFinalizer.class);
-        assertThat(step(request(told), operation(NONE))).isEqualTo(new Step.Nothing());
-        assertThat(step(request(told), operation(told)))
+        assertThat(step(request(reported), operation(NONE))).isEqualTo(new Step.Nothing());
+        assertThat(step(request(reported), operation(reported)))
                 .as("the same end, with what was cleared away since")
                 .isInstanceOf(Step.Mirror.class);
     }
@@ -151,10 +152,10 @@ class RequestPolicyTest {
         assertThat(step(mirrored, operation(RUNNING))).isInstanceOf(Step.AddFinalizer.class);
         assertThat(step(held(mirrored), operation(RUNNING))).isEqualTo(new Step.Nothing());
         assertThat(step(held(mirrored), operation(ENDED))).isInstanceOf(Step.Mirror.class);
-        CustomResourceFact told = request("{\"state\": \"Failed\", \"observedGeneration\": 1}");
-        assertThat(step(held(told), operation(ENDED))).isInstanceOf(Step.RemoveFinalizer.class);
-        assertThat(step(told, operation(ENDED))).isEqualTo(new Step.Nothing());
-        assertThat(step(held(told), null)).isInstanceOf(Step.RemoveFinalizer.class);
+        CustomResourceFact reported = request("{\"state\": \"Failed\", \"observedGeneration\": 1}");
+        assertThat(step(held(reported), operation(ENDED))).isInstanceOf(Step.RemoveFinalizer.class);
+        assertThat(step(reported, operation(ENDED))).isEqualTo(new Step.Nothing());
+        assertThat(step(held(reported), null)).isInstanceOf(Step.RemoveFinalizer.class);
     }
 
     @Test
@@ -173,8 +174,9 @@ class RequestPolicyTest {
 
     @Test
     void an_older_status_does_not_replace_a_later_one() {
-        CustomResourceFact told = request("{\"state\": \"Completed\", \"observedGeneration\": 1}");
-        assertThat(step(held(told), operation(RUNNING))).isEqualTo(new Step.Nothing());
+        CustomResourceFact reported =
+                request("{\"state\": \"Completed\", \"observedGeneration\": 1}");
+        assertThat(step(held(reported), operation(RUNNING))).isEqualTo(new Step.Nothing());
         assertThat(step(request(NONE), operation(RUNNING)))
                 .isInstanceOfSatisfying(
                         Step.Mirror.class, m -> assertThat(m.resourceVersion()).isEqualTo("7"));

@@ -60,7 +60,7 @@ class RequesterTest {
     }
 
     @Test
-    void a_restored_object_was_not_ordered_by_the_user_it_names() {
+    void a_restored_object_was_not_requested_by_the_user_it_names() {
         make(OPERATION, "ada", Map.of(ApiGroups.TAKEN_ON, "another uid"));
         assertThat(orderer()).isEmpty();
     }
@@ -83,7 +83,7 @@ class RequesterTest {
     }
 
     @Test
-    void a_failover_that_only_claims_to_be_a_copy_was_ordered_by_its_author() {
+    void a_failover_that_only_claims_to_be_a_copy_was_requested_by_its_author() {
         make(OPERATION, "mallory", FROM_REQUEST);
         make(REQUEST, "ada", Map.of());
         assertThat(orderer()).contains("mallory");
@@ -99,7 +99,7 @@ class RequesterTest {
     }
 
     @Test
-    void a_failover_that_we_order_ourselves_names_us() {
+    void a_failover_that_we_request_ourselves_names_us() {
         make(OPERATION, "us", Map.of());
         assertThat(orderer()).contains("us");
     }
@@ -109,7 +109,7 @@ class RequesterTest {
                 OPERATION,
                 Objects.requireNonNull(objects.get(OPERATION)),
                 cluster -> Optional.ofNullable(vouches.get(cluster)),
-                place -> Optional.ofNullable(objects.get(place)));
+                ref -> Optional.ofNullable(objects.get(ref)));
     }
 
     private void make(ObjectRef at, String by, Map<String, String> marks) {

@@ -35,7 +35,7 @@ class TaintSafetyTest {
     private static final String LOST = "drbd.linbit.com/lost-quorum";
     private static final NodeTaint TAINT = new NodeTaint("n2", LOST);
     private static final Taints TAINTED = Taints.observed(List.of(TAINT));
-    private static final TaintRemovalPlan BEGUN = TaintRemovalPlan.until(NOW.plusSeconds(30));
+    private static final TaintRemovalRecord BEGUN = TaintRemovalRecord.until(NOW.plusSeconds(30));
     private static final GroupId NEIGHBOUR = new GroupId("production", "database");
     private static final GroupId ELSEWHERE = new GroupId("default", "shop");
     private static final AffectedGroups OTHERS = new AffectedGroups(Set.of(), 2);
@@ -133,7 +133,7 @@ class TaintSafetyTest {
     }
 
     @Test
-    void a_vm_without_a_claim_is_known_by_its_group_all_the_same() {
+    void a_vm_without_a_fencing_token_is_identified_by_its_group() {
         Instance made = new Instance(Optional.of("n2"), Optional.empty(), Optional.of(NEIGHBOUR));
         assertThat(bystanders(Set.of(), made)).isEqualTo(of(NEIGHBOUR));
         Instance theirs =
@@ -150,7 +150,7 @@ class TaintSafetyTest {
     }
 
     @Test
-    void force_speaks_for_this_deployment_only() {
+    void force_applies_only_to_this_deployment() {
         AffectedGroups both = new AffectedGroups(Set.of(NEIGHBOUR), 1);
         assertThat(of(NEIGHBOUR).unlessForced(true).isEmpty()).isTrue();
         assertThat(of(NEIGHBOUR).unlessForced(false).isEmpty()).isFalse();
@@ -161,7 +161,7 @@ class TaintSafetyTest {
 
     @Test
     void a_taint_is_recorded_before_its_removal() {
-        TaintRemovalPlan next = next(BEGUN, TAINTED, replication, false);
+        TaintRemovalRecord next = next(BEGUN, TAINTED, replication, false);
         assertThat(next.removed()).containsExactly(TAINT.toString());
         assertThat(next.covers(TAINT)).isTrue();
         assertThat(next.waitsFor()).isEmpty();
@@ -177,7 +177,7 @@ class TaintSafetyTest {
                                 sourceReport(),
                                 with(targetReport(), s -> suspended(s, "no", true))),
                         replication(sourceReport(), silent()))) {
-            TaintRemovalPlan next = next(BEGUN, TAINTED, not, true);
+            TaintRemovalRecord next = next(BEGUN, TAINTED, not, true);
             assertThat(next.removed()).isEmpty();
             assertThat(next.waitsFor()).contains("as writable", TAINT.toString());
             assertThat(TaintSafety.ready(TAINTED, not, TARGET, NOW)).isEmpty();
@@ -185,14 +185,14 @@ class TaintSafetyTest {
     }
 
     @Test
-    void others_are_waited_for_by_name_and_passed_over_only_by_force_and_on_record() {
+    void other_groups_are_named_and_only_force_overrides_them_with_a_record() {
         Taints asked = TAINTED.withCheck(Optional.of(new Check(NOW, of(NEIGHBOUR))));
-        TaintRemovalPlan waits = next(BEGUN, asked, replication, false);
+        TaintRemovalRecord waits = next(BEGUN, asked, replication, false);
         assertThat(waits.waitsFor()).contains("other Protection Groups", "database");
         assertThat(waits.despite()).isEmpty();
         assertThat(TaintSafety.mayRemove(of(NEIGHBOUR), waits)).isFalse();
 
-        TaintRemovalPlan forced = next(BEGUN, asked, replication, true);
+        TaintRemovalRecord forced = next(BEGUN, asked, replication, true);
         assertThat(forced.despite()).containsExactly("production/database");
         assertThat(forced.waitsFor()).isEmpty();
         assertThat(TaintSafety.mayRemove(of(NEIGHBOUR), forced)).isTrue();
@@ -205,10 +205,10 @@ class TaintSafetyTest {
     }
 
     @Test
-    void another_deployments_vms_are_never_passed_over() {
+    void another_deployments_vms_are_never_skipped() {
         AffectedGroups both = new AffectedGroups(Set.of(NEIGHBOUR), 1);
         Taints asked = TAINTED.withCheck(Optional.of(new Check(NOW, both)));
-        TaintRemovalPlan forced = next(BEGUN, asked, replication, true);
+        TaintRemovalRecord forced = next(BEGUN, asked, replication, true);
         assertThat(forced.despite()).isEmpty();
         assertThat(forced.waitsFor()).contains("database and 1 group of another deployment");
         assertThat(TaintSafety.mayRemove(both, forced)).isFalse();
@@ -287,9 +287,9 @@ class TaintSafetyTest {
                 "prod", GROUP, Set.of("n2"), List.of(found), Set.of(), carried::contains);
     }
 
-    private static AffectedGroups moving(Set<GroupId> underWay, Set<GroupId> carried) {
+    private static AffectedGroups moving(Set<GroupId> inProgress, Set<GroupId> carried) {
         return TaintSafety.affectedGroups(
-                "prod", GROUP, Set.of("n2"), List.of(), underWay, carried::contains);
+                "prod", GROUP, Set.of("n2"), List.of(), inProgress, carried::contains);
     }
 
     private static Instance instance(String node, String claim) {
@@ -300,8 +300,8 @@ class TaintSafetyTest {
         return FencingToken.parse(text);
     }
 
-    private static TaintRemovalPlan next(
-            TaintRemovalPlan stored, Taints taints, Replication replication, boolean forced) {
+    private static TaintRemovalRecord next(
+            TaintRemovalRecord stored, Taints taints, Replication replication, boolean forced) {
         return TaintSafety.next(stored, taints, replication, TARGET, "production", forced, NOW);
     }
 

@@ -105,7 +105,7 @@ class IsolationCheckTest {
     }
 
     @Test
-    void the_script_tells_an_open_port_from_a_closed_one() throws Exception {
+    void the_script_distinguishes_an_open_port_from_a_closed_one() throws Exception {
         InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
         int closed;
         try (ServerSocket gone = new ServerSocket(0, 8, loopback)) {

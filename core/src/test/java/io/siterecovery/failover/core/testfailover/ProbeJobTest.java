@@ -110,22 +110,23 @@ class ProbeJobTest {
 
     @Test
     void pod_output_is_reduced_to_one_short_line() throws IOException {
-        assertThat(said("{'terminated': {'exitCode': 2, 'message': ' a\\u001b[1m\\nb '}}"))
+        assertThat(reported("{'terminated': {'exitCode': 2, 'message': ' a\\u001b[1m\\nb '}}"))
                 .isEqualTo("a [1m b");
-        assertThat(said("{'terminated': {'exitCode': 2}}")).isEqualTo("exited with code 2");
-        assertThat(said("{'waiting': {'reason': 'ImagePullBackOff'}}"))
+        assertThat(reported("{'terminated': {'exitCode': 2}}")).isEqualTo("exited with code 2");
+        assertThat(reported("{'waiting': {'reason': 'ImagePullBackOff'}}"))
                 .isEqualTo("ImagePullBackOff");
-        assertThat(said("{'terminated': {'message': '" + "x".repeat(2000) + "'}}")).hasSize(500);
+        assertThat(reported("{'terminated': {'message': '" + "x".repeat(2000) + "'}}"))
+                .hasSize(500);
     }
 
     @Test
-    void a_server_that_answered_is_not_suspected_of_a_static_address() {
+    void a_server_that_responded_is_not_suspected_of_a_static_address() {
         assertThat(ProbeJob.mayBeUnreachable(tcp(80), "port 80: no answer")).isTrue();
         assertThat(ProbeJob.mayBeUnreachable(http(80, "/", null), "port 80: HTTP status 503"))
                 .isFalse();
     }
 
-    private static String said(String state) throws IOException {
+    private static String reported(String state) throws IOException {
         String pod = "{'status': {'containerStatuses': [{'state': %s}]}}".formatted(state);
         return ProbeJob.output(new ObjectMapper().readTree(pod.replace('\'', '"')));
     }
@@ -149,16 +150,16 @@ class ProbeJobTest {
     }
 
     private Ended run(Probe probe) throws IOException, InterruptedException {
-        Path said = folder.resolve("said");
+        Path output = folder.resolve("said");
         Process process =
                 new ProcessBuilder(ProbeJob.command(probe))
                         .directory(folder.toFile())
                         .redirectErrorStream(true)
-                        .redirectOutput(said.toFile())
+                        .redirectOutput(output.toFile())
                         .start();
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
         return new Ended(
-                process.exitValue(), Files.readString(said, StandardCharsets.UTF_8).strip());
+                process.exitValue(), Files.readString(output, StandardCharsets.UTF_8).strip());
     }
 
     @Test

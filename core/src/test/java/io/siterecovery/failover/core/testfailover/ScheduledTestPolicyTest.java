@@ -63,14 +63,14 @@ class ScheduledTestPolicyTest {
 
     @Test
     void a_window_in_which_no_test_can_begin_is_a_fault() {
-        TestSchedule wished = new TestSchedule("0 3 1 * *", null, "0m", null, null, null);
-        assertThatThrownBy(() -> ScheduledTestPolicy.times(wished))
+        TestSchedule desired = new TestSchedule("0 3 1 * *", null, "0m", null, null, null);
+        assertThatThrownBy(() -> ScheduledTestPolicy.times(desired))
                 .hasMessageStartingWith("window: 0m is too short");
     }
 
     private Step at(Instant now) {
-        TestSchedule wished = new TestSchedule("0 3 1 * *", null, "1h", 2, null, null);
+        TestSchedule desired = new TestSchedule("0 3 1 * *", null, "1h", 2, null, null);
         return ScheduledTestPolicy.next(
-                GROUP, wished, CronSchedule.parse(wished.cron(), null), since, ended, made, now);
+                GROUP, desired, CronSchedule.parse(desired.cron(), null), since, ended, made, now);
     }
 }

@@ -42,20 +42,20 @@ class SnapshotPreflightTest {
     private final Set<String> unfinished = new HashSet<>();
     private final Map<String, String> owners = new HashMap<>();
     private List<PersistentVolumeFact> active = List.of();
-    private CopySpace space = CopySpace.of(null);
+    private CloneSpace space = CloneSpace.of(null);
 
     @Test
     void all_disks_of_a_vm_are_copied_on_one_node() {
-        assertThat(judge().refusals()).isEmpty();
-        assertThat(judge().nodes()).isEqualTo(Map.of("data", "dr-2", "root", "dr-2"));
+        assertThat(evaluate().refusals()).isEmpty();
+        assertThat(evaluate().nodes()).isEqualTo(Map.of("data", "dr-2", "root", "dr-2"));
     }
 
     @Test
     void a_replica_that_is_copied_to_or_offline_is_left_out() {
         replicas.set(2, replica("data", "dr-2", false));
-        assertThat(judge().nodes()).containsEntry("data", "dr-1");
+        assertThat(evaluate().nodes()).containsEntry("data", "dr-1");
         online.remove("dr-1");
-        assertThat(judge().refusals())
+        assertThat(evaluate().refusals())
                 .containsExactly(
                         "disk data-claim (data) has no usable replica on the test cluster:"
                                 + " dr-1 is offline, dr-2 is not UpToDate");
@@ -65,14 +65,14 @@ class SnapshotPreflightTest {
     @Test
     void one_pool_without_snapshots_anywhere_is_enough_to_refuse() {
         pools.put("prod-1/thin", new Pool(false, 10 * GIB));
-        assertThat(judge().refusals()).hasSize(2).allMatch(r -> r.contains("node prod-1"));
+        assertThat(evaluate().refusals()).hasSize(2).allMatch(r -> r.contains("node prod-1"));
     }
 
     @Test
     void a_disk_is_left_alone_while_it_is_resized_or_in_another_snapshot() {
         unfinished.add("root");
         replicas.set(0, new Replica("data", "prod-1", "thin", true, true, true, GIB));
-        assertThat(judge().refusals())
+        assertThat(evaluate().refusals())
                 .containsExactly(
                         "disk data-claim (data) is being resized",
                         "disk root-claim (root): another snapshot is in progress");
@@ -81,9 +81,9 @@ class SnapshotPreflightTest {
     @Test
     void a_disk_of_others_is_not_copied() {
         owners.put("data", "default/data-claim");
-        assertThat(judge().refusals()).isEmpty();
+        assertThat(evaluate().refusals()).isEmpty();
         owners.put("data", "payroll/salaries");
-        assertThat(judge().refusals())
+        assertThat(evaluate().refusals())
                 .singleElement()
                 .asString()
                 .startsWith("disk data-claim (data) was created for PVC payroll/salaries");
@@ -101,10 +101,10 @@ class SnapshotPreflightTest {
     })
     void a_volume_that_was_created_for_another_pvc_needs_the_binding(String owner, boolean copied) {
         owners.put("data", owner);
-        assertThat(judge().refusals()).as("without a binding").hasSize(1);
+        assertThat(evaluate().refusals()).as("without a binding").hasSize(1);
 
         active = List.of(volume("data", "default", "data-claim", "Bound"));
-        assertThat(judge().refusals().isEmpty()).isEqualTo(copied);
+        assertThat(evaluate().refusals().isEmpty()).isEqualTo(copied);
     }
 
     @ParameterizedTest
@@ -120,7 +120,7 @@ class SnapshotPreflightTest {
         owners.put("data", "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11");
         active = List.of(volume(handle, namespace, claim, phase));
 
-        assertThat(judge().refusals()).hasSize(1);
+        assertThat(evaluate().refusals()).hasSize(1);
     }
 
     private static PersistentVolumeFact volume(
@@ -138,7 +138,7 @@ class SnapshotPreflightTest {
     @Test
     void copies_need_room_to_be_written_to() {
         pools.put("dr-2/thin", new Pool(true, GIB / 10));
-        assertThat(judge().refusals())
+        assertThat(evaluate().refusals())
                 .containsExactly(
                         "storage pool dr-2/thin has 102 MiB free, but the test needs 204 MiB");
     }
@@ -146,13 +146,13 @@ class SnapshotPreflightTest {
     @Test
     void how_much_room_copies_need_is_the_deployments_choice() {
         pools.put("dr-2/thin", new Pool(true, GIB));
-        space = CopySpace.of(51);
-        assertThat(judge().refusals())
+        space = CloneSpace.of(51);
+        assertThat(evaluate().refusals())
                 .containsExactly(
                         "storage pool dr-2/thin has 1024 MiB free, but the test needs 1044 MiB");
-        space = CopySpace.of(0);
+        space = CloneSpace.of(0);
         pools.put("dr-2/thin", new Pool(true, 0));
-        assertThat(judge().refusals()).isEmpty();
+        assertThat(evaluate().refusals()).isEmpty();
     }
 
     /** A full pool would also stop production's replicas. */
@@ -167,7 +167,7 @@ class SnapshotPreflightTest {
                         "storage pool dr-2/thin has only 51 MiB free, which is needed for the production replicas");
     }
 
-    private Verdict judge() {
+    private Verdict evaluate() {
         return SnapshotPreflight.of(
                 List.of(
                         new Wanted("vm", "data-claim", "data", 0, false).boundBy(active, "default"),

@@ -28,31 +28,32 @@ class TestEvaluationTest {
     @Test
     void recovery_lasts_until_the_last_copy_runs() {
         List<Machine> machines = List.of(ran("db", 0, 30), ran("web", 31, 10));
-        TestFailoverStatus ended = judge(machines, NONE);
+        TestFailoverStatus ended = evaluate(machines, NONE);
         assertThat(ended.message())
                 .isEqualTo(
                         "2 of 2 VMs passed on cluster2; VMs were ready after 41 s;"
                                 + " production writes were paused for 0.3 s");
         assertThat(report(ended).recoverySeconds()).isEqualTo(41);
         estimate = Optional.of(Duration.ofSeconds(40));
-        assertThat(judge(machines, NONE).message())
+        assertThat(evaluate(machines, NONE).message())
                 .contains("after 41 s, longer than the median failover (40 s)");
         estimate = Optional.of(Duration.ofSeconds(60));
-        assertThat(judge(machines, NONE).message()).contains("after 41 s (median failover: 60 s)");
-        assertThat(report(judge(machines, NONE)).estimateSeconds()).isEqualTo(60);
+        assertThat(evaluate(machines, NONE).message())
+                .contains("after 41 s (median failover: 60 s)");
+        assertThat(report(evaluate(machines, NONE)).estimateSeconds()).isEqualTo(60);
     }
 
     @Test
     void a_copy_or_a_probe_that_fails_fails_the_test() {
         Machine broken = new Machine("web", "Failed", NOW, null, null, "ran, and then stopped");
-        TestFailoverStatus ended = judge(List.of(ran("db", 0, 30), broken), NONE);
+        TestFailoverStatus ended = evaluate(List.of(ran("db", 0, 30), broken), NONE);
         assertThat(ended.result()).isEqualTo("Failed");
         assertThat(ended.message()).isEqualTo("1 of 2 VMs failed: VM web ran, and then stopped");
         assertThat(report(ended).recoverySeconds()).isNull();
         ProbeResult shut = new ProbeResult("login", "Failed", "port 80: no answer");
-        assertThat(judge(List.of(ran("db", 0, 30)), List.of(shut, passed())).message())
+        assertThat(evaluate(List.of(ran("db", 0, 30)), List.of(shut, passed())).message())
                 .isEqualTo("1 of 2 probes failed: probe login: port 80: no answer");
-        assertThat(judge(List.of(ran("db", 0, 30)), List.of(passed())).message())
+        assertThat(evaluate(List.of(ran("db", 0, 30)), List.of(passed())).message())
                 .startsWith("1 of 1 VMs passed on cluster2; 1 of 1 probes passed; ");
     }
 
@@ -78,7 +79,7 @@ class TestEvaluationTest {
         return Objects.requireNonNull(status.report());
     }
 
-    private TestFailoverStatus judge(List<Machine> machines, List<ProbeResult> probes) {
+    private TestFailoverStatus evaluate(List<Machine> machines, List<ProbeResult> probes) {
         return TestEvaluation.of(
                 new TestFailoverStatus(
                         "VerifyingData",

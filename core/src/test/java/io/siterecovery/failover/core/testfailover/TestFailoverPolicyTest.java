@@ -72,10 +72,10 @@ class TestFailoverPolicyTest {
 
     @Test
     void a_failover_does_not_wait_for_a_snapshot() {
-        Request underWay = new Request.UnderWay();
-        assertThat(next(frozen(), underWay, Writes.SUSPENDED)).isInstanceOf(TestStep.Wait.class);
+        Request inProgress = new Request.UnderWay();
+        assertThat(next(frozen(), inProgress, Writes.SUSPENDED)).isInstanceOf(TestStep.Wait.class);
         givesWay = Optional.of("a failover has begun");
-        assertThat(next(frozen(), underWay, Writes.SUSPENDED))
+        assertThat(next(frozen(), inProgress, Writes.SUSPENDED))
                 .isEqualTo(new TestStep.ResumeWrites());
     }
 

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.failovers.store;
 
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
@@ -17,7 +17,7 @@ import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
@@ -50,12 +50,12 @@ final class FailoverConditions {
     private static final String ADMISSION = "Admission";
 
     private final Map<String, Condition> all = new LinkedHashMap<>();
-    private final FailoverRequest order;
+    private final FailoverRequest request;
     private final Instant now;
 
     private FailoverConditions(
-            FailoverRequest order, @Nullable List<Condition> before, Instant now) {
-        this.order = order;
+            FailoverRequest request, @Nullable List<Condition> before, Instant now) {
+        this.request = request;
         if (before != null) {
             before.forEach(c -> all.put(c.type(), c));
         }
@@ -65,7 +65,7 @@ final class FailoverConditions {
     static List<Condition> of(Stored stored, FailoverState next, Progress progress, Instant now) {
         FailoverStatus before = stored.status();
         FailoverConditions conditions =
-                new FailoverConditions(stored.order(), before.conditions(), now);
+                new FailoverConditions(stored.request(), before.conditions(), now);
         conditions.update(next, progress, String.valueOf(before.sourceCluster()));
         conditions.overrides(next, before, FailoverStatuses.client(before, progress));
         return List.copyOf(conditions.all.values());
@@ -89,14 +89,14 @@ final class FailoverConditions {
     }
 
     private void update(FailoverState next, Progress progress, String source) {
-        FailoverPlan plan = FailoverStatuses.planOf(next);
-        if (plan != null && plan.wasHeld() && !(next instanceof RollingBack)) {
+        AcceptedFailover accepted = FailoverStatuses.planOf(next);
+        if (accepted != null && accepted.wasHeld() && !(next instanceof RollingBack)) {
             set(
                     WAS_HELD,
                     "True",
                     "Verified",
                     "%s has all data, so the failover can finish without %s"
-                            .formatted(plan.target(), plan.source()));
+                            .formatted(accepted.target(), accepted.source()));
         } else {
             all.remove(WAS_HELD);
         }
@@ -108,27 +108,36 @@ final class FailoverConditions {
         switch (next) {
             case Pending _, Closing _, AwaitingOperator _ -> {}
             case StoppingVms s -> {
-                locked(s.plan());
-                fenced(s.plan(), progress.fence());
+                locked(s.accepted());
+                fenced(s.accepted(), progress.fence());
             }
             case Proving s -> {
-                locked(s.plan());
+                locked(s.accepted());
                 if (!all.containsKey("SourceFenced")) {
                     set(
                             "SourceFenced",
                             "Unknown",
                             "Pending",
-                            s.plan().source() + " is unreachable, so it is fenced only by DRBD");
+                            s.accepted().source()
+                                    + " is unreachable, so it is fenced only by DRBD");
                 }
             }
             case Granting s -> verified(s);
             case RemovingTaints s -> {
-                set("Granted", "True", "Granted", "ownership transferred to " + s.plan().target());
+                set(
+                        "Granted",
+                        "True",
+                        "Granted",
+                        "ownership transferred to " + s.accepted().target());
                 untainted(s.work());
             }
             case StartingVms s -> {
-                set("Granted", "True", "Granted", "ownership transferred to " + s.plan().target());
-                notRecovered(s.plan());
+                set(
+                        "Granted",
+                        "True",
+                        "Granted",
+                        "ownership transferred to " + s.accepted().target());
+                notRecovered(s.accepted());
                 s.work().ifPresent(this::untainted);
             }
             case RollingBack _ -> {
@@ -137,57 +146,61 @@ final class FailoverConditions {
                     rolledBack(source);
                 }
             }
-            case Completed _ when order.isReprotect() ->
-                    ended("True", "Completed", FailoverStatuses.message(order, next));
+            case Completed _ when request.isReprotect() ->
+                    ended("True", "Completed", FailoverStatuses.message(request, next));
             case Completed c -> {
-                notRecovered(c.plan());
-                set("TargetRunning", "True", "Running", "VMs are running on " + c.plan().target());
-                ended("True", "Completed", FailoverStatuses.message(order, next));
+                notRecovered(c.accepted());
+                set(
+                        "TargetRunning",
+                        "True",
+                        "Running",
+                        "VMs are running on " + c.accepted().target());
+                ended("True", "Completed", FailoverStatuses.message(request, next));
             }
-            case DryRunPassed _ -> ended("True", "DryRun", FailoverStatuses.message(order, next));
+            case DryRunPassed _ -> ended("True", "DryRun", FailoverStatuses.message(request, next));
             case Failed f -> {
                 if (f.rolledBack()) {
                     rolledBack(source);
                     set("RolledBack", "True", "Undone", "the failover was rolled back");
                 }
-                ended("False", f.why().reason(), FailoverStatuses.message(order, next));
+                ended("False", f.why().reason(), FailoverStatuses.message(request, next));
             }
         }
     }
 
-    private void locked(FailoverPlan plan) {
-        set("LockHeld", "True", "Closed", "this failover holds the lock on " + plan.group());
+    private void locked(AcceptedFailover accepted) {
+        set("LockHeld", "True", "Closed", "this failover holds the lock on " + accepted.group());
     }
 
     /**
      * @param by absent if this instance has not checked the fence; the condition then stays as it
      *     is
      */
-    private void fenced(FailoverPlan plan, @Nullable String by) {
+    private void fenced(AcceptedFailover accepted, @Nullable String by) {
         if (by == null && all.containsKey("SourceFenced")) {
             return;
         }
         if (ADMISSION.equals(by)) {
-            set("SourceFenced", "True", ADMISSION, "VMs cannot be started on " + plan.source());
+            set("SourceFenced", "True", ADMISSION, "VMs cannot be started on " + accepted.source());
         } else {
             set(
                     "SourceFenced",
                     "True",
                     "Reactive",
-                    plan.source()
+                    accepted.source()
                             + " has no fencing admission policy; any VM started there is stopped within seconds");
         }
     }
 
     private void verified(Granting s) {
-        String source = s.plan().source().name();
+        String source = s.accepted().source().name();
         // Without force, only the out-of-service taint lets a failover skip a node.
-        boolean byTaint = !s.plan().isConfirmed() && !s.overridden().isEmpty();
+        boolean byTaint = !s.accepted().isConfirmed() && !s.overridden().isEmpty();
         String how =
                 switch (s.by()) {
                     case P ->
                             "no VMs are running on %s, and all data is replicated to %s"
-                                    .formatted(source, s.plan().target());
+                                    .formatted(source, s.accepted().target());
                     case R -> "no VMs are running on " + source;
                     case Q -> source + " has lost DRBD quorum and can no longer write";
                     case F ->
@@ -202,31 +215,31 @@ final class FailoverConditions {
 
     /** Lists every check that was overridden so far, under the reason of the first. */
     private void overrides(FailoverState next, FailoverStatus before, @Nullable String client) {
-        FailoverPlan plan = FailoverStatuses.planOf(next);
-        if (plan == null) {
+        AcceptedFailover accepted = FailoverStatuses.planOf(next);
+        if (accepted == null) {
             return;
         }
         FailoverStatus.Operation was = before.operation();
         List<String> skipped =
                 Objects.requireNonNullElse(FailoverStatuses.skippedNodes(next, was), List.of());
         Map<String, String> byReason = new LinkedHashMap<>();
-        if (!plan.isConfirmed() && !skipped.isEmpty()) {
+        if (!accepted.isConfirmed() && !skipped.isEmpty()) {
             byReason.put(
                     "OutOfService",
                     "unreachable nodes of %s count as powered off: %s"
-                            .formatted(plan.source(), String.join(", ", skipped)));
+                            .formatted(accepted.source(), String.join(", ", skipped)));
         } else {
             if (Rule.F.name().equals(FailoverStatuses.rule(next, was))) {
                 byReason.put(
                         CONFIRMED,
                         "could not verify that %s had stopped; a user confirmed it by setting force"
-                                .formatted(plan.source()));
+                                .formatted(accepted.source()));
             }
             if (!skipped.isEmpty()) {
                 byReason.put(
                         "HostsPassedOver",
                         "replica problems accepted for the start on %s: %s"
-                                .formatted(plan.target(), String.join(", ", skipped)));
+                                .formatted(accepted.target(), String.join(", ", skipped)));
             }
         }
         Optional.ofNullable(FailoverStatuses.taints(next, was))
@@ -250,16 +263,16 @@ final class FailoverConditions {
                                         String.join("; ", byReason.values()) + through));
     }
 
-    private void notRecovered(FailoverPlan plan) {
-        if (!plan.notRecovered().isEmpty()) {
+    private void notRecovered(AcceptedFailover accepted) {
+        if (!accepted.notRecovered().isEmpty()) {
             set(
                     "LeftBehind",
                     "True",
                     "HeldStopped",
-                    (plan.keepsNotRecoveredStopped()
+                    (accepted.keepsNotRecoveredStopped()
                                     ? "not recovered; stopped at both sites: "
-                                    : "not recovered on " + plan.target() + ": ")
-                            + NotRecovered.describe(plan.notRecovered()));
+                                    : "not recovered on " + accepted.target() + ": ")
+                            + NotRecovered.describe(accepted.notRecovered()));
         }
     }
 
@@ -274,7 +287,7 @@ final class FailoverConditions {
         set("Succeeded", succeeded, reason, message);
     }
 
-    private void untainted(TaintRemovalPlan work) {
+    private void untainted(TaintRemovalRecord work) {
         if (!work.waitsFor().isEmpty()) {
             set("TaintsRemoved", "False", "Waiting", work.waitsFor());
         } else if (!work.removed().isEmpty()) {

@@ -2,7 +2,7 @@ package io.siterecovery.failover.failovers.store;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -18,7 +18,7 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -26,7 +26,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.request.InheritedRequest;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverSpecBuilder;
@@ -60,10 +60,10 @@ public final class FailoverRecords {
     /** An operation as stored. */
     public record Stored(
             CustomResourceFact fact,
-            FailoverRequest order,
+            FailoverRequest request,
             FailoverState state,
             FailoverStatus status,
-            Limits limits) {}
+            FailoverTimeouts limits) {}
 
     private final Tenant tenant;
 
@@ -80,7 +80,7 @@ public final class FailoverRecords {
         String origin = fact.meta().annotations().getOrDefault(ApiGroups.ORIGIN, "");
         String[] parts = origin.split("/", 3);
         boolean requested = parts.length == 3;
-        FailoverRequest order =
+        FailoverRequest request =
                 new FailoverRequest(
                         fact.meta().uid(),
                         name,
@@ -89,8 +89,8 @@ public final class FailoverRecords {
                         InheritedRequest.requestedAt(fact.meta()),
                         effectiveSpec(spec, requested ? parts[1] : null, fact.meta()),
                         RequestPolicy.isRestored(fact));
-        Limits limits = limits(fact.meta().annotations());
-        return new Stored(fact, order, state(fact, order, status, limits), status, limits);
+        FailoverTimeouts limits = limits(fact.meta().annotations());
+        return new Stored(fact, request, state(fact, request, status, limits), status, limits);
     }
 
     /**
@@ -111,7 +111,10 @@ public final class FailoverRecords {
     }
 
     private static FailoverState state(
-            CustomResourceFact fact, FailoverRequest order, FailoverStatus status, Limits limits) {
+            CustomResourceFact fact,
+            FailoverRequest request,
+            FailoverStatus status,
+            FailoverTimeouts limits) {
         Operation operation = status.operation();
         if ("Failed".equals(status.state())) {
             boolean undone =
@@ -124,48 +127,51 @@ public final class FailoverRecords {
                 new Pending(
                         fact.meta()
                                 .createdAt()
-                                .plus(order.isReprotect() ? REPROTECT_TIMEOUT : TIMEOUT));
+                                .plus(request.isReprotect() ? REPROTECT_TIMEOUT : TIMEOUT));
         if (operation == null || (status.step() == null && status.state() == null)) {
             return pending;
         }
         if ("CheckingSafety".equals(status.step())) {
             return operation.deadline() == null ? pending : new Pending(operation.deadline(), true);
         }
-        FailoverPlan plan = plan(order, status, operation, limits);
+        AcceptedFailover accepted = accepted(request, status, operation, limits);
         if ("Completed".equals(status.state())) {
-            return order.isDryRun() ? new DryRunPassed(plan, List.of()) : new Completed(plan);
+            return request.isDryRun()
+                    ? new DryRunPassed(accepted, List.of())
+                    : new Completed(accepted);
         }
         Instant deadline = required("deadline", operation.deadline());
-        return active(String.valueOf(status.step()), plan, operation, status, deadline);
+        return active(String.valueOf(status.step()), accepted, operation, status, deadline);
     }
 
     private static Active active(
             String step,
-            FailoverPlan plan,
+            AcceptedFailover accepted,
             Operation operation,
             FailoverStatus status,
             Instant deadline) {
         return switch (step) {
-            case "Closing" -> new Closing(plan, deadline);
-            case "StoppingVMs" -> new StoppingVms(plan, deadline);
+            case "Closing" -> new Closing(accepted, deadline);
+            case "StoppingVMs" -> new StoppingVms(accepted, deadline);
             case "Proving" ->
-                    new Proving(plan, from(operation), FailoverConditions.isHeld(status), deadline);
+                    new Proving(
+                            accepted, from(operation), FailoverConditions.isHeld(status), deadline);
             case "AwaitingOperator" ->
                     new AwaitingOperator(
-                            plan,
+                            accepted,
                             from(operation),
                             Objects.requireNonNullElse(operation.commands(), List.of()),
                             deadline);
             case "Granting" ->
                     new Granting(
-                            plan,
+                            accepted,
                             from(operation),
-                            rule(plan, operation),
+                            rule(accepted, operation),
                             Objects.requireNonNullElse(operation.passedOver(), List.of()),
                             deadline);
             case "RemovingTaints" ->
                     new RemovingTaints(
-                            plan,
+                            accepted,
                             work(operation)
                                     .orElseThrow(
                                             () ->
@@ -173,9 +179,10 @@ public final class FailoverRecords {
                                                             "status.operation.taints",
                                                             "required to resume the failover")));
             case "StartingVMs" ->
-                    new StartingVms(plan, work(operation), waiting(operation), deadline);
+                    new StartingVms(accepted, work(operation), waiting(operation), deadline);
             case "RollingBack" ->
-                    new RollingBack(plan, refusal(operation, status), waiting(operation), deadline);
+                    new RollingBack(
+                            accepted, refusal(operation, status), waiting(operation), deadline);
             default -> throw new MalformedResource("status.step", "unknown step " + step);
         };
     }
@@ -184,20 +191,20 @@ public final class FailoverRecords {
         return Optional.ofNullable(operation.waiting());
     }
 
-    private static Optional<TaintRemovalPlan> work(Operation operation) {
+    private static Optional<TaintRemovalRecord> work(Operation operation) {
         return Optional.ofNullable(operation.taints())
                 .map(
                         t ->
-                                new TaintRemovalPlan(
+                                new TaintRemovalRecord(
                                         required("operation.taints.until", t.until()),
                                         Objects.requireNonNullElse(t.removed(), List.of()),
                                         Objects.requireNonNullElse(t.despite(), List.of()),
                                         Objects.requireNonNullElse(t.waitsFor(), "")));
     }
 
-    private static Rule rule(FailoverPlan plan, Operation operation) {
+    private static Rule rule(AcceptedFailover accepted, Operation operation) {
         if (operation.rule() == null) {
-            return plan.isEmergency() ? Rule.F : Rule.P;
+            return accepted.isEmergency() ? Rule.F : Rule.P;
         }
         return Stream.of(Rule.values())
                 .filter(r -> r.name().equals(operation.rule()))
@@ -209,19 +216,22 @@ public final class FailoverRecords {
                                         "unknown rule " + operation.rule()));
     }
 
-    private static FailoverPlan plan(
-            FailoverRequest order, FailoverStatus status, Operation operation, Limits limits) {
+    private static AcceptedFailover accepted(
+            FailoverRequest request,
+            FailoverStatus status,
+            Operation operation,
+            FailoverTimeouts limits) {
         String[] group = required("group", operation.group()).split("/", 2);
-        return new FailoverPlan(
-                order.uid(),
-                order.name(),
-                order.origin(),
-                order.originName(),
+        return new AcceptedFailover(
+                request.uid(),
+                request.name(),
+                request.origin(),
+                request.originName(),
                 new GroupId(group[0], group[group.length - 1]),
                 new ClusterId(required("sourceCluster", status.sourceCluster())),
                 new ClusterId(required("targetCluster", status.targetCluster())),
-                order.kind(),
-                order.isForced(),
+                request.kind(),
+                request.isForced(),
                 required("startedAt", status.startedAt()),
                 limits,
                 leftBehind(operation),
@@ -259,13 +269,13 @@ public final class FailoverRecords {
         return value;
     }
 
-    private Limits limits(Map<String, String> annotations) {
-        return new Limits(
-                limit("FAILOVER_TIMEOUT", annotations, Limits.DEFAULT.failover()),
-                limit("DRBD_WAIT_TIME", annotations, Limits.DEFAULT.data()),
-                limit("VM_START_TIMEOUT", annotations, Limits.DEFAULT.start()),
-                limit("TAINT_REMOVAL_WINDOW", annotations, Limits.DEFAULT.taints()),
-                limit("OPERATOR_TIMEOUT", annotations, Limits.DEFAULT.operator()));
+    private FailoverTimeouts limits(Map<String, String> annotations) {
+        return new FailoverTimeouts(
+                limit("FAILOVER_TIMEOUT", annotations, FailoverTimeouts.DEFAULT.failover()),
+                limit("DRBD_WAIT_TIME", annotations, FailoverTimeouts.DEFAULT.data()),
+                limit("VM_START_TIMEOUT", annotations, FailoverTimeouts.DEFAULT.start()),
+                limit("TAINT_REMOVAL_WINDOW", annotations, FailoverTimeouts.DEFAULT.taints()),
+                limit("OPERATOR_TIMEOUT", annotations, FailoverTimeouts.DEFAULT.operator()));
     }
 
     private Duration limit(String key, Map<String, String> annotations, Duration otherwise) {

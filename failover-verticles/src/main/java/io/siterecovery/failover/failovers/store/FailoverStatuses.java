@@ -1,7 +1,7 @@
 package io.siterecovery.failover.failovers.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -24,7 +24,7 @@ import io.siterecovery.failover.core.failover.VmProgress;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.LossEstimate;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
@@ -58,7 +58,7 @@ final class FailoverStatuses {
     static FailoverStatus write(Stored stored, FailoverState next, Progress progress, Instant now) {
         FailoverStatus before = stored.status();
         Operation was = before.operation();
-        @Nullable FailoverPlan plan = planOf(next);
+        @Nullable AcceptedFailover accepted = planOf(next);
         String step = next.step().value();
         boolean moved = !step.equals(before.step());
         @Nullable Instant stepSince = was == null ? null : was.stepSince();
@@ -71,19 +71,19 @@ final class FailoverStatuses {
                 .status(ended ? phase(next) : next instanceof Pending ? "Pending" : "InProgress")
                 .state(ended ? phase(next) : null)
                 .step(ended ? null : step)
-                .message(message(stored.order(), next, loss, remark(next, progress)))
+                .message(message(stored.request(), next, loss, remark(next, progress)))
                 .startedAt(before.startedAt() != null ? before.startedAt() : now)
                 .finishedAt(ended ? now : null)
                 .durations(moved ? durations(before, stepSince, now) : before.durations())
-                .sourceCluster(plan != null ? plan.source().name() : before.sourceCluster())
-                .targetCluster(plan != null ? plan.target().name() : before.targetCluster())
+                .sourceCluster(accepted != null ? accepted.source().name() : before.sourceCluster())
+                .targetCluster(accepted != null ? accepted.target().name() : before.targetCluster())
                 .virtualMachines(members(before, next, progress))
                 .dataLoss(loss)
                 .operation(
                         FailoverStatusOperationBuilder.builder()
                                 .group(
-                                        plan != null
-                                                ? plan.group().toString()
+                                        accepted != null
+                                                ? accepted.group().toString()
                                                 : was == null ? null : was.group())
                                 .stepSince(moved || stepSince == null ? now : stepSince)
                                 .deadline(deadline(next))
@@ -98,7 +98,7 @@ final class FailoverStatuses {
                                 .waiting(waiting(next))
                                 .refusalReason(refusal == null ? null : refusal.reason())
                                 .refusalMessage(refusal == null ? null : refusal.summary())
-                                .leftBehind(leftBehind(plan, was))
+                                .leftBehind(leftBehind(accepted, was))
                                 .refusalNext(
                                         refusal == null || refusal.next().isEmpty()
                                                 ? null
@@ -108,10 +108,10 @@ final class FailoverStatuses {
                                                 ? null
                                                 : refusal.details())
                                 .passedOver(skippedNodes(next, was))
-                                .recalled(recalled(plan, was))
+                                .recalled(recalled(accepted, was))
                                 .build())
                 .conditions(FailoverConditions.of(stored, next, progress, now))
-                .result(result(stored.order(), next, loss))
+                .result(result(stored.request(), next, loss))
                 .orderedBy(orderedBy(before, progress))
                 .heldSeconds(heldSeconds(before, next, now))
                 .estimate(progress.estimate())
@@ -163,9 +163,9 @@ final class FailoverStatuses {
     private static @Nullable List<MemberProgress> members(
             FailoverStatus before, FailoverState next, Progress progress) {
         if (progress.members().isEmpty()
-                && next instanceof DryRunPassed(var plan, _)
-                && !plan.notRecovered().isEmpty()) {
-            return VmProgress.leftBehind(plan);
+                && next instanceof DryRunPassed(var accepted, _)
+                && !accepted.notRecovered().isEmpty()) {
+            return VmProgress.leftBehind(accepted);
         }
         return progress.members().isEmpty() ? before.virtualMachines() : progress.members();
     }
@@ -189,17 +189,18 @@ final class FailoverStatuses {
      * scripts wait for them; this value distinguishes the two.
      */
     private static @Nullable String result(
-            FailoverRequest order, FailoverState next, @Nullable DataLoss loss) {
+            FailoverRequest request, FailoverState next, @Nullable DataLoss loss) {
         return switch (next) {
-            case Completed _ when order.isReprotect() -> "Reprotected";
+            case Completed _ when request.isReprotect() -> "Reprotected";
             case Completed c ->
-                    (c.plan().isRetry() ? "Started" : "Moved")
+                    (c.accepted().isRetry() ? "Started" : "Moved")
                             + lossInResult(loss)
-                            + (c.plan().notRecovered().isEmpty()
+                            + (c.accepted().notRecovered().isEmpty()
                                     ? ""
-                                    : ", %d left behind".formatted(c.plan().notRecovered().size()));
+                                    : ", %d left behind"
+                                            .formatted(c.accepted().notRecovered().size()));
             case DryRunPassed _ -> "DryRun, would go";
-            case Failed f when order.isDryRun() -> "DryRun, refused: " + f.why().reason();
+            case Failed f when request.isDryRun() -> "DryRun, refused: " + f.why().reason();
             case Failed f -> f.why().reason() + (f.rolledBack() ? ", given back" : "");
             case Active _, Pending _ -> null;
         };
@@ -218,11 +219,11 @@ final class FailoverStatuses {
         status.set("dataLoss", ResourceJson.write(loss));
         if (stored.state() instanceof Completed completed) {
 
-            status.put("result", result(stored.order(), completed, loss));
+            status.put("result", result(stored.request(), completed, loss));
             status.put(
                     "message",
                     message(
-                            stored.order(),
+                            stored.request(),
                             completed,
                             loss,
                             remark(
@@ -239,23 +240,23 @@ final class FailoverStatuses {
     }
 
     private static @Nullable List<FailoverStatus.LeftBehind> leftBehind(
-            @Nullable FailoverPlan plan, @Nullable Operation was) {
-        if (plan == null) {
+            @Nullable AcceptedFailover accepted, @Nullable Operation was) {
+        if (accepted == null) {
             return was == null ? null : was.leftBehind();
         }
-        return plan.notRecovered().isEmpty()
+        return accepted.notRecovered().isEmpty()
                 ? null
-                : plan.notRecovered().stream()
+                : accepted.notRecovered().stream()
                         .map(l -> new FailoverStatus.LeftBehind(l.vm(), l.why()))
                         .toList();
     }
 
     private static @Nullable List<String> recalled(
-            @Nullable FailoverPlan plan, @Nullable Operation was) {
-        if (plan == null) {
+            @Nullable AcceptedFailover accepted, @Nullable Operation was) {
+        if (accepted == null) {
             return was == null ? null : was.recalled();
         }
-        return plan.isRecall() ? plan.recalled().stream().sorted().toList() : null;
+        return accepted.isRecall() ? accepted.recalled().stream().sorted().toList() : null;
     }
 
     private static @Nullable Instant deadline(FailoverState next) {
@@ -295,13 +296,13 @@ final class FailoverStatuses {
 
     /** The message for a state, including the data loss and what is blocking progress. */
     static String message(
-            FailoverRequest order, FailoverState state, @Nullable DataLoss loss, String holdup) {
-        boolean tellsLoss = state instanceof Granting || state instanceof Completed;
-        FailoverPlan plan = planOf(state);
-        boolean partial = plan != null && !plan.notRecovered().isEmpty();
-        String text = DataLossText.LABEL + DataLossText.of(loss, order.requestedAt(), partial);
+            FailoverRequest request, FailoverState state, @Nullable DataLoss loss, String holdup) {
+        boolean reportsLoss = state instanceof Granting || state instanceof Completed;
+        AcceptedFailover accepted = planOf(state);
+        boolean partial = accepted != null && !accepted.notRecovered().isEmpty();
+        String text = DataLossText.LABEL + DataLossText.of(loss, request.requestedAt(), partial);
         return Sentences.joined(
-                message(order, state), tellsLoss && loss != null ? text : "", holdup);
+                message(request, state), reportsLoss && loss != null ? text : "", holdup);
     }
 
     /** What is blocking the current step or, on completion, the VMs that were left powered off. */
@@ -316,15 +317,15 @@ final class FailoverStatuses {
                 : progress.blockedBy();
     }
 
-    static String message(FailoverRequest order, FailoverState state) {
-        if (order.isReprotect() && !(state instanceof Failed)) {
+    static String message(FailoverRequest request, FailoverState state) {
+        if (request.isReprotect() && !(state instanceof Failed)) {
             return state instanceof Completed
                     ? "the replicas are connected; the status of the group shows the progress of the resync"
                     : state instanceof DryRunPassed
                             ? DRY_RUN + "the replicas would be reconnected"
                             : "node agents are reconnecting the replicas";
         }
-        return order.isDryRun() && state instanceof Failed(var why, _)
+        return request.isDryRun() && state instanceof Failed(var why, _)
                 ? DRY_RUN + "it would be refused: " + why.message()
                 : message(state);
     }
@@ -332,72 +333,76 @@ final class FailoverStatuses {
     private static String message(FailoverState state) {
         return switch (state) {
             case Pending _ -> "running safety checks";
-            case Closing(var plan, _) when plan.isRecall() ->
+            case Closing(var accepted, _) when accepted.isRecall() ->
                     "recovering the remaining VMs from "
-                            + plan.source()
+                            + accepted.source()
                             + ": "
-                            + recoveredVms(plan);
-            case Closing(var plan, _) -> "fencing " + plan.group().name() + " on " + plan.source();
-            case StoppingVms(var plan, _) -> "stopping VMs on " + plan.source();
+                            + recoveredVms(accepted);
+            case Closing(var accepted, _) ->
+                    "fencing " + accepted.group().name() + " on " + accepted.source();
+            case StoppingVms(var accepted, _) -> "stopping VMs on " + accepted.source();
             case Proving s when s.held() ->
                     "VMs stopped and replication verified; waiting to be released";
-            case Proving(var plan, _, _, _) ->
-                    "VMs stopped; verifying replication to " + plan.target();
-            case AwaitingOperator(var plan, _, var commands, _) ->
+            case Proving(var accepted, _, _, _) ->
+                    "VMs stopped; verifying replication to " + accepted.target();
+            case AwaitingOperator(var accepted, _, var commands, _) ->
                     commands.isEmpty()
-                            ? "node agents are making the disks writable on " + plan.target()
+                            ? "node agents are making the disks writable on " + accepted.target()
                             : "Manual action required before VMs can start on %s; run %s"
-                                    .formatted(plan.target(), DrbdCommands.shown(commands));
-            case Granting(var plan, _, _, _, _) -> "transferring ownership to " + plan.target();
-            case RemovingTaints(var plan, var work) ->
+                                    .formatted(accepted.target(), DrbdCommands.shown(commands));
+            case Granting(var accepted, _, _, _, _) ->
+                    "transferring ownership to " + accepted.target();
+            case RemovingTaints(var accepted, var work) ->
                     "DRBD taints are blocking VM scheduling on "
-                            + plan.target()
+                            + accepted.target()
                             + (work.waitsFor().isEmpty()
                                     ? ": " + String.join(", ", work.removed())
                                     : "; waiting: " + work.waitsFor());
-            case StartingVms(var plan, _, var waiting, _) ->
+            case StartingVms(var accepted, _, var waiting, _) ->
                     "starting VMs on "
-                            + plan.target()
+                            + accepted.target()
                             + waiting.filter(w -> !w.isEmpty())
                                     .map(w -> "; waiting for other VMs: " + String.join(", ", w))
                                     .orElse("");
-            case RollingBack(var plan, var why, _, _) ->
-                    "rolling back to " + plan.source() + ": " + why.message();
-            case Completed(var plan) -> completed(plan);
-            case DryRunPassed(var plan, var remarks) ->
+            case RollingBack(var accepted, var why, _, _) ->
+                    "rolling back to " + accepted.source() + ": " + why.message();
+            case Completed(var accepted) -> completed(accepted);
+            case DryRunPassed(var accepted, var remarks) ->
                     DRY_RUN
                             + Sentences.joined(
-                                    Stream.concat(Stream.of(dryRunOutcome(plan)), remarks.stream())
+                                    Stream.concat(
+                                                    Stream.of(dryRunOutcome(accepted)),
+                                                    remarks.stream())
                                             .toList());
             case Failed(var why, _) -> why.message();
         };
     }
 
-    private static String completed(FailoverPlan plan) {
-        return plan.notRecovered().isEmpty()
-                ? "all VMs are running on " + plan.target()
+    private static String completed(AcceptedFailover accepted) {
+        return accepted.notRecovered().isEmpty()
+                ? "all VMs are running on " + accepted.target()
                 : "some VMs were not recovered on %s%s: %s"
                         .formatted(
-                                plan.target(),
-                                plan.keepsNotRecoveredStopped()
+                                accepted.target(),
+                                accepted.keepsNotRecoveredStopped()
                                         ? " and are stopped at both sites"
                                         : "",
-                                NotRecovered.describe(plan.notRecovered()));
+                                NotRecovered.describe(accepted.notRecovered()));
     }
 
-    private static String recoveredVms(FailoverPlan plan) {
-        return String.join(", ", plan.recalled().stream().sorted().toList());
+    private static String recoveredVms(AcceptedFailover accepted) {
+        return String.join(", ", accepted.recalled().stream().sorted().toList());
     }
 
-    private static String dryRunOutcome(FailoverPlan plan) {
-        if (plan.isRecall()) {
+    private static String dryRunOutcome(AcceptedFailover accepted) {
+        if (accepted.isRecall()) {
             return "%s can be recovered from %s to %s"
-                    .formatted(recoveredVms(plan), plan.source(), plan.target());
+                    .formatted(recoveredVms(accepted), accepted.source(), accepted.target());
         }
-        return plan.isRetry()
-                ? "VMs that are not running on " + plan.target() + " would be started"
+        return accepted.isRetry()
+                ? "VMs that are not running on " + accepted.target() + " would be started"
                 : "%s is ready to fail over from %s to %s"
-                        .formatted(plan.group(), plan.source(), plan.target());
+                        .formatted(accepted.group(), accepted.source(), accepted.target());
     }
 
     private static String phase(FailoverState state) {
@@ -416,11 +421,11 @@ final class FailoverStatuses {
         };
     }
 
-    static @Nullable FailoverPlan planOf(FailoverState state) {
+    static @Nullable AcceptedFailover planOf(FailoverState state) {
         return switch (state) {
-            case Active active -> active.plan();
-            case Completed(var plan) -> plan;
-            case DryRunPassed(var plan, _) -> plan;
+            case Active active -> active.accepted();
+            case Completed(var accepted) -> accepted;
+            case DryRunPassed(var accepted, _) -> accepted;
             case Pending _, Failed _ -> null;
         };
     }
@@ -494,7 +499,7 @@ final class FailoverStatuses {
     }
 
     static @Nullable Taints taints(FailoverState next, @Nullable Operation was) {
-        Optional<TaintRemovalPlan> work =
+        Optional<TaintRemovalRecord> work =
                 switch (next) {
                     case RemovingTaints s -> Optional.of(s.work());
                     case StartingVms s -> s.work();

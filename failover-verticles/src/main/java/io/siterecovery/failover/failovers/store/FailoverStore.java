@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.ResourceHandle;
 import io.siterecovery.failover.adapter.ResourceStore;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.view.facts.TypedResource;
@@ -48,7 +48,7 @@ public final class FailoverStore {
 
     private Future<Void> replace(Stored stored, ObjectNode status) {
         return write(
-                stored.order().name(),
+                stored.request().name(),
                 object -> object.writeStatus(stored.fact().meta().resourceVersion(), status));
     }
 
@@ -89,7 +89,7 @@ public final class FailoverStore {
     }
 
     /** The plan of a state, if it has one. */
-    public static Optional<FailoverPlan> planOf(FailoverState state) {
+    public static Optional<AcceptedFailover> planOf(FailoverState state) {
         return Optional.ofNullable(FailoverStatuses.planOf(state));
     }
 
@@ -107,7 +107,7 @@ public final class FailoverStore {
     /** The message that is stored with a state. */
     public static String message(Stored stored, FailoverState next, Progress progress) {
         DataLoss loss = FailoverStatuses.loss(stored.status(), next, progress);
-        return FailoverStatuses.message(stored.order(), next, loss, progress.blockedBy());
+        return FailoverStatuses.message(stored.request(), next, loss, progress.blockedBy());
     }
 
     /** Data loss and overrides as key-value pairs, for event consumers. */

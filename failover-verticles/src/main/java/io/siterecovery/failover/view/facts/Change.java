@@ -49,7 +49,7 @@ public sealed interface Change {
     record Operation(String name, Optional<GroupId> group) implements Change {}
 
     /** The view may have versions of these objects that their cluster has lost. */
-    record Overtaken(CollectionKey shelf) implements Change {}
+    record Overtaken(CollectionKey collection) implements Change {}
 
     /** Heartbeats that an operation was waiting for have arrived. */
     record HeartbeatsReceived() implements Change {}

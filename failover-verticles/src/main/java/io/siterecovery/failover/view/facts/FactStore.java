@@ -83,7 +83,7 @@ final class FactStore {
     /** Updates the derived data after a change of a fact. */
     private void derive(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact fact) {
         if (key.kind().equals(ResourceKind.NODE.qualified())) {
-            noteTaints(key, fact);
+            recordTaints(key, fact);
         }
         links.update(key, before, fact);
         past.update(key, fact);
@@ -98,7 +98,7 @@ final class FactStore {
         }
     }
 
-    private void noteTaints(FactKey key, @Nullable ClusterFact fact) {
+    private void recordTaints(FactKey key, @Nullable ClusterFact fact) {
         Map<String, List<String>> nodes =
                 taints.computeIfAbsent(key.cluster(), _ -> new HashMap<>());
         if (fact instanceof NodeFact node && !node.taints().isEmpty()) {

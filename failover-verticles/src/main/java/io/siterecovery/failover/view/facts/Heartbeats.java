@@ -25,26 +25,25 @@ final class Heartbeats {
         if (before != null && !before.siteId().equals(latest.siteId())) {
             // Another cluster has the role. Its nodes may have the old names, but not the old
             // topic.
-            acknowledgedOffset.keySet().removeIf(place -> place.startsWith(latest.cluster() + "/"));
+            acknowledgedOffset.keySet().removeIf(key -> key.startsWith(latest.cluster() + "/"));
         }
         boolean advanced = false;
         for (var entry : latest.beats().entrySet()) {
             Long acknowledged = entry.getValue().acknowledgedOffset();
-            String place = latest.cluster() + "/" + entry.getKey();
+            String key = latest.cluster() + "/" + entry.getKey();
             RoutedBeats.RoutedBeat last =
                     before == null ? null : before.beats().get(entry.getKey());
             if (entry.getValue().complete()) {
-                lastComplete.remove(place);
+                lastComplete.remove(key);
             } else if (last != null && last.complete()) {
-                lastComplete.put(place, last.appendedAt());
+                lastComplete.put(key, last.appendedAt());
             }
             if (last != null && entry.getValue().offset() < last.offset()) {
                 // The site's topic was created again, so earlier offsets are not comparable.
-                acknowledgedOffset.remove(place);
+                acknowledgedOffset.remove(key);
             }
-            if (acknowledged != null
-                    && acknowledged > acknowledgedOffset.getOrDefault(place, -1L)) {
-                acknowledgedOffset.put(place, acknowledged);
+            if (acknowledged != null && acknowledged > acknowledgedOffset.getOrDefault(key, -1L)) {
+                acknowledgedOffset.put(key, acknowledged);
                 advanced = true;
             }
         }

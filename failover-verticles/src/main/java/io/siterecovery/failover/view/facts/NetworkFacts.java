@@ -45,7 +45,7 @@ public final class NetworkFacts {
         }
     }
 
-    private final Map<Place, Map<ResourceKind, Watched>> places = new HashMap<>();
+    private final Map<Place, Map<ResourceKind, Watched>> locations = new HashMap<>();
     private final Map<GroupId, NetworkObservation.Dns> dns = new HashMap<>();
     private final Map<GroupId, Selection> selections = new HashMap<>();
     private final Runnable outdated;
@@ -61,7 +61,8 @@ public final class NetworkFacts {
 
     public SiteObjects at(ClusterId site, String namespace) {
         Map<ResourceKind, Listing> listings = new HashMap<>();
-        places.getOrDefault(new Place(site, namespace), Map.of())
+        locations
+                .getOrDefault(new Place(site, namespace), Map.of())
                 .forEach((kind, watched) -> listings.put(kind, watched.listing()));
         return new SiteObjects(listings);
     }
@@ -93,14 +94,15 @@ public final class NetworkFacts {
     }
 
     public void forget(ClusterId site, ResourceKind kind, String namespace) {
-        places.computeIfPresent(
+        locations.computeIfPresent(
                 new Place(site, namespace),
                 (_, kinds) -> kinds.remove(kind) != null && kinds.isEmpty() ? null : kinds);
         outdated.run();
     }
 
     private Watched watched(ClusterId site, ResourceKind kind, String namespace) {
-        return places.computeIfAbsent(new Place(site, namespace), _ -> new HashMap<>())
+        return locations
+                .computeIfAbsent(new Place(site, namespace), _ -> new HashMap<>())
                 .computeIfAbsent(kind, _ -> new Watched());
     }
 
@@ -112,9 +114,9 @@ public final class NetworkFacts {
     }
 
     private boolean isNeeded(String namespace, RouteNeeds.Need need) {
-        return places.keySet().stream()
-                .filter(place -> place.namespace().equals(namespace))
-                .anyMatch(place -> RouteNeeds.isNeededAt(at(place.site(), namespace), need));
+        return locations.keySet().stream()
+                .filter(location -> location.namespace().equals(namespace))
+                .anyMatch(location -> RouteNeeds.isNeededAt(at(location.site(), namespace), need));
     }
 
     /** Reports that objects which concern the group have changed. */

@@ -46,7 +46,7 @@ final class ReadPosition {
         return nextExpiry;
     }
 
-    void heard(RoutedBeats heartbeats) {
+    void onHeartbeats(RoutedBeats heartbeats) {
         expiries =
                 heartbeats.beats().values().stream()
                         .map(heartbeat -> Freshness.PROOF.until(heartbeat.appendedAt()))

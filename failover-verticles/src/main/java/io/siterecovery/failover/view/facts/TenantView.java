@@ -242,16 +242,16 @@ public final class TenantView {
         disksVersion++;
         Map<String, RoutedDrbdState> nodes =
                 known.drbd.computeIfAbsent(resource, _ -> new TreeMap<>());
-        String place = cluster + "/" + node;
-        RoutedDrbdState before = nodes.get(place);
+        String key = cluster + "/" + node;
+        RoutedDrbdState before = nodes.get(key);
         if (state != null && before != null && isOlder(state, before)) {
             return;
         }
         if (state == null) {
-            nodes.remove(place);
+            nodes.remove(key);
             cuts.gone(cluster, node, resource);
         } else {
-            nodes.put(place, state);
+            nodes.put(key, state);
             if (PeerNames.correct(nodes)) {
                 nodes.values().forEach(cuts::update);
             } else {

@@ -98,7 +98,7 @@ public final class ViewLag {
         return sum;
     }
 
-    public void heard(RoutedBeats heartbeats, Instant now) {
+    public void onHeartbeats(RoutedBeats heartbeats, Instant now) {
         change(
                 now,
                 () -> {
@@ -107,7 +107,7 @@ public final class ViewLag {
                         site = new ReadPosition(heartbeats.siteId());
                         sites.put(heartbeats.cluster(), site);
                     }
-                    site.heard(heartbeats);
+                    site.onHeartbeats(heartbeats);
                 });
     }
 

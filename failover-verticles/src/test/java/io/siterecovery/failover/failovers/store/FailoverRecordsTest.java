@@ -1,6 +1,6 @@
 package io.siterecovery.failover.failovers.store;
 
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -52,12 +52,12 @@ class FailoverRecordsTest {
             new FailoverRecords(SampleTenant.between("cluster1", "cluster2"));
 
     @Test
-    void a_request_that_lay_unseen_for_hours_is_not_carried_out() {
+    void a_request_that_went_unobserved_for_hours_does_not_run() {
         Stored stored = operation(made(REQUEST, NOW.minus(Duration.ofHours(3)), Map.of()));
-        assertThat(judged(stored))
+        assertThat(evaluated(stored))
                 .isInstanceOfSatisfying(
                         Failed.class, f -> assertThat(f.why().reason()).isEqualTo("Stale"));
-        assertThat(judged(operation(made(REQUEST, NOW.minusSeconds(60), Map.of()))))
+        assertThat(evaluated(operation(made(REQUEST, NOW.minusSeconds(60), Map.of()))))
                 .as("a minute is no age; it has its time from when it was seen")
                 .isEqualTo(new Pending(NOW.plus(FailoverRecords.TIMEOUT)));
     }
@@ -65,7 +65,7 @@ class FailoverRecordsTest {
     @Test
     void one_made_of_an_alias_is_as_old_as_that() {
         CustomResourceFact alias = made(ALIAS, NOW.minus(Duration.ofHours(3)), Map.of());
-        assertThat(judged(operation(twin(alias))))
+        assertThat(evaluated(operation(twin(alias))))
                 .isInstanceOfSatisfying(
                         Failed.class, f -> assertThat(f.why().reason()).isEqualTo("Stale"));
     }
@@ -73,19 +73,19 @@ class FailoverRecordsTest {
     @Test
     void a_request_time_later_than_the_creation_timestamp_is_ignored() {
         String later = NOW.plusSeconds(600).toString();
-        for (String said : List.of(later, "yesterday")) {
+        for (String message : List.of(later, "yesterday")) {
             CustomResourceFact request =
                     made(
                             REQUEST,
                             NOW.minus(Duration.ofHours(3)),
-                            Map.of(ApiGroups.ORDERED_AT, said));
-            assertThat(judged(operation(request))).isInstanceOf(Failed.class);
+                            Map.of(ApiGroups.ORDERED_AT, message));
+            assertThat(evaluated(operation(request))).isInstanceOf(Failed.class);
         }
     }
 
     @Test
     void time_limits_are_read_from_the_annotations_of_the_request() {
-        Map<String, String> said =
+        Map<String, String> reported =
                 Map.of(
                         ApiGroups.PREFIX + "DRBD_WAIT_TIME",
                         "90",
@@ -94,7 +94,7 @@ class FailoverRecordsTest {
                         "kubectl.kubernetes.io/last-applied-configuration",
                         "{}");
         for (CustomResourceFact request :
-                List.of(made(REQUEST, NOW, said), twin(made(ALIAS, NOW, said)))) {
+                List.of(made(REQUEST, NOW, reported), twin(made(ALIAS, NOW, reported)))) {
             Stored stored = operation(request);
             assertThat(stored.limits().data()).isEqualTo(Duration.ofSeconds(90));
             assertThat(stored.limits().taints()).isEqualTo(Duration.ofSeconds(45));
@@ -126,7 +126,7 @@ class FailoverRecordsTest {
                     .isInstanceOfSatisfying(
                             Closing.class,
                             c ->
-                                    assertThat(c.plan().notRecovered())
+                                    assertThat(c.accepted().notRecovered())
                                             .isEqualTo(
                                                     more.isEmpty()
                                                             ? List.of()
@@ -138,7 +138,7 @@ class FailoverRecordsTest {
     void why_it_is_undone_is_read_back_in_its_parts() {
         Refusal why = new Refusal("X", "x", "do this", List.of("a", "b"));
         Stored began = operation(made(REQUEST, NOW, Map.of()));
-        RollingBack undone = new RollingBack(plan(), why, NOW);
+        RollingBack undone = new RollingBack(accepted(), why, NOW);
         JsonNode status =
                 ResourceJson.write(FailoverStatuses.write(began, undone, Progress.NONE, NOW));
         assertThat(whyUndone(status)).isEqualTo(why);
@@ -156,10 +156,10 @@ class FailoverRecordsTest {
         return ((RollingBack) stored.state()).why();
     }
 
-    private static FailoverState judged(Stored stored) {
+    private static FailoverState evaluated(Stored stored) {
         return Preflight.evaluate(
                 (Pending) stored.state(),
-                stored.order(),
+                stored.request(),
                 new Preflight.Observed(
                         NOW,
                         false,

@@ -2,7 +2,7 @@ package io.siterecovery.failover.failovers.store;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.NOW;
-import static io.siterecovery.failover.core.Fixtures.plan;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -24,7 +24,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Proving;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
@@ -62,7 +62,7 @@ class FailoverStatusesTest {
         assertThat(condition("SourceFenced").reason()).isEqualTo("Admission");
         assertThat(condition("LockHeld").status()).isEqualTo("True");
         granted(null);
-        store(new Completed(plan()), told(null, null));
+        store(new Completed(accepted()), reported(null, null));
         assertThat(condition("LockHeld").status()).isEqualTo("False");
         assertThat(condition("LockHeld").lastTransitionTime()).isEqualTo(now);
         assertThat(condition("SourceFenced").status()).isEqualTo("True");
@@ -77,8 +77,8 @@ class FailoverStatusesTest {
         begin("Admission");
         Instant fenced = now;
         now = now.plusSeconds(5);
-        store(new StoppingVms(plan(), LATER), told(null, null));
-        store(new Proving(plan(), CLOSED_AT, LATER), told(null, null));
+        store(new StoppingVms(accepted(), LATER), reported(null, null));
+        store(new Proving(accepted(), CLOSED_AT, LATER), reported(null, null));
         assertThat(condition("LockHeld").lastTransitionTime()).isEqualTo(fenced);
         assertThat(condition("SourceFenced").lastTransitionTime()).isEqualTo(fenced);
         assertThat(condition("SourceFenced").reason()).isEqualTo("Admission");
@@ -87,11 +87,11 @@ class FailoverStatusesTest {
     @Test
     void an_undo_takes_back_what_holds_no_more_once_the_source_has_the_group() {
         begin("Admission");
-        store(new RollingBack(plan(), CANCELLED, LATER), closed());
+        store(new RollingBack(accepted(), CANCELLED, LATER), closed());
         assertThat(condition("SourceFenced").status()).isEqualTo("True");
-        store(new RollingBack(plan(), CANCELLED, LATER), told(null, null));
+        store(new RollingBack(accepted(), CANCELLED, LATER), reported(null, null));
         assertThat(condition("SourceFenced").status()).isEqualTo("False");
-        store(new Failed(CANCELLED, true), told(null, null));
+        store(new Failed(CANCELLED, true), reported(null, null));
         assertThat(condition("SourceFenced").status()).isEqualTo("False");
         assertThat(condition("LockHeld").status()).isEqualTo("False");
         assertThat(condition("RolledBack").status()).isEqualTo("True");
@@ -104,13 +104,13 @@ class FailoverStatusesTest {
         status =
                 ResourceJson.read(
                         "status", JsonNodeFactory.instance.objectNode(), FailoverStatus.class);
-        store(new Closing(plan(), LATER), Progress.NONE);
-        store(new Proving(plan(), CLOSED_AT, LATER), closed());
+        store(new Closing(accepted(), LATER), Progress.NONE);
+        store(new Proving(accepted(), CLOSED_AT, LATER), closed());
         assertThat(condition("SourceFenced").status()).isEqualTo("Unknown");
     }
 
     @Test
-    void one_that_was_refused_never_had_a_lock() {
+    void a_refused_failover_never_had_a_lock() {
         store(new Failed(CANCELLED, false), Progress.NONE);
         assertThat(status.conditions()).extracting(Condition::type).containsExactly("Succeeded");
     }
@@ -121,10 +121,10 @@ class FailoverStatusesTest {
         granted(SOME);
         assertThat(status.message()).doesNotContain("4096");
         Stored before = stored();
-        store(new Completed(plan()), told(null, null));
+        store(new Completed(accepted()), reported(null, null));
         assertThat(status.message())
                 .contains("Data loss: at most 4 KiB (last in sync at 10:00:00 UTC)");
-        assertThat(FailoverStore.details(before, new Completed(plan()), told(null, null)))
+        assertThat(FailoverStore.details(before, new Completed(accepted()), reported(null, null)))
                 .isEqualTo(
                         Map.of(
                                 "dataLoss",
@@ -149,7 +149,7 @@ class FailoverStatusesTest {
     @Test
     void the_status_names_the_client_that_set_force() {
         begin("Admission");
-        Progress ordered =
+        Progress requested =
                 new Progress(
                         List.of(),
                         2L,
@@ -161,11 +161,11 @@ class FailoverStatusesTest {
                         null,
                         List.of(),
                         null);
-        store(new Granting(plan(), CLOSED_AT, Rule.F, LATER), ordered);
-        store(new StartingVms(plan(), LATER), ordered);
+        store(new Granting(accepted(), CLOSED_AT, Rule.F, LATER), requested);
+        store(new StartingVms(accepted(), LATER), requested);
         assertThat(condition("SafetyOverridden").message())
                 .endsWith("by setting force (requested through kubectl-create, unverified)");
-        assertThat(FailoverStore.details(stored(), new Completed(plan()), ordered))
+        assertThat(FailoverStore.details(stored(), new Completed(accepted()), requested))
                 .containsEntry("forcedThrough", "kubectl-create (unverified)");
     }
 
@@ -173,8 +173,8 @@ class FailoverStatusesTest {
     void the_status_names_a_taint_that_was_relied_on_and_no_user() {
         String tainted = "n1 has the taint node.kubernetes.io/out-of-service";
         begin("Admission");
-        store(new Granting(plan(), CLOSED_AT, Rule.F, List.of(tainted), LATER), Progress.NONE);
-        store(new StartingVms(plan(), LATER), Progress.NONE);
+        store(new Granting(accepted(), CLOSED_AT, Rule.F, List.of(tainted), LATER), Progress.NONE);
+        store(new StartingVms(accepted(), LATER), Progress.NONE);
         assertThat(condition("SafetyOverridden").reason()).isEqualTo("OutOfService");
         assertThat(condition("SafetyOverridden").message())
                 .isEqualTo("unreachable nodes of cluster1 count as powered off: " + tainted);
@@ -183,14 +183,14 @@ class FailoverStatusesTest {
 
     @Test
     void unrecovered_vms_are_stored_from_the_first_step_and_listed_at_the_end() {
-        FailoverPlan plan =
-                plan().withNotRecovered(List.of(new NotRecovered("typo", "no site has it")));
-        store(new Closing(plan, LATER), Progress.NONE);
+        AcceptedFailover accepted =
+                accepted().withNotRecovered(List.of(new NotRecovered("typo", "no site has it")));
+        store(new Closing(accepted, LATER), Progress.NONE);
         assertThat(requireNonNull(status.operation()).leftBehind())
                 .containsExactly(new FailoverStatus.LeftBehind("typo", "no site has it"));
-        store(new StartingVms(plan, LATER), Progress.NONE);
+        store(new StartingVms(accepted, LATER), Progress.NONE);
         assertThat(condition("LeftBehind").status()).isEqualTo("True");
-        store(new Completed(plan), Progress.NONE);
+        store(new Completed(accepted), Progress.NONE);
         assertThat(status.message())
                 .contains("some VMs were not recovered on cluster2", "typo: no site has");
         assertThat(status.result()).isEqualTo("Moved, 1 left behind");
@@ -201,16 +201,17 @@ class FailoverStatusesTest {
     void the_command_for_unrecovered_vms_ends_the_message_and_is_in_the_dry_run() {
         String typed = "Next: type on cluster2: echo '{}' | kubectl create -f -";
         String why = "nothing proves that it has stopped\n" + typed + "\nSeen: n1 is silent";
-        FailoverPlan plan =
-                plan().withNotRecovered(
+        AcceptedFailover accepted =
+                accepted()
+                        .withNotRecovered(
                                 List.of(new NotRecovered("db", why), new NotRecovered("web", why)));
-        store(new Completed(plan), told(null, SOME));
+        store(new Completed(accepted), reported(null, SOME));
         assertThat(status.message())
                 .contains(
                         "db: nothing proves that it has stopped; web: nothing proves", "Data loss")
                 .endsWith("\n" + typed);
         dryRun = true;
-        store(new DryRunPassed(plan, List.of("estimate: 6 s")), Progress.NONE);
+        store(new DryRunPassed(accepted, List.of("estimate: 6 s")), Progress.NONE);
         assertThat(status.virtualMachines())
                 .extracting(MemberProgress::name, MemberProgress::state, MemberProgress::reason)
                 .containsExactly(tuple("db", "LeftBehind", why), tuple("web", "LeftBehind", why));
@@ -222,7 +223,7 @@ class FailoverStatusesTest {
                 List.of(
                         new MemberProgress("web", "cluster2", "Running", 2.0),
                         new MemberProgress("batch", "cluster2", "Stopped", null));
-        store(new Completed(plan()), new Progress(members, null, null, null, ""));
+        store(new Completed(accepted()), new Progress(members, null, null, null, ""));
         assertThat(status.message())
                 .isEqualTo(
                         "all VMs are running on cluster2; left powered off, as before the failover: batch");
@@ -230,16 +231,16 @@ class FailoverStatusesTest {
 
     @Test
     void the_result_shows_the_outcome_and_identifies_dry_runs() {
-        store(new Closing(plan(), LATER), Progress.NONE);
+        store(new Closing(accepted(), LATER), Progress.NONE);
         assertThat(status.result()).isNull();
-        store(new Completed(plan()), told(null, null));
+        store(new Completed(accepted()), reported(null, null));
         assertThat(status.result()).isEqualTo("Moved");
-        store(new Completed(plan()), told(null, SOME));
+        store(new Completed(accepted()), reported(null, SOME));
         assertThat(status.result()).isEqualTo("Moved, data loss Lossy");
-        store(new Failed(CANCELLED, true), told(null, null));
+        store(new Failed(CANCELLED, true), reported(null, null));
         assertThat(status.result()).isEqualTo("Cancelled, given back");
         dryRun = true;
-        store(new DryRunPassed(plan(), List.of()), Progress.NONE);
+        store(new DryRunPassed(accepted(), List.of()), Progress.NONE);
         assertThat(status.result()).isEqualTo("DryRun, would go");
         assertThat(status.state()).as("programs wait for it").isEqualTo("Completed");
         store(new Failed(CANCELLED, false), Progress.NONE);
@@ -270,42 +271,42 @@ class FailoverStatusesTest {
                             List.of(),
                             ResourceJson.write(spec),
                             JsonNodeFactory.instance.objectNode());
-            assertThat(records.read("fo", fact).order().isReprotect()).isEqualTo(generation == 1);
+            assertThat(records.read("fo", fact).request().isReprotect()).isEqualTo(generation == 1);
         }
     }
 
     @Test
     void the_time_of_a_hold_is_recorded() {
         begin("Admission");
-        store(new Proving(plan(), CLOSED_AT, LATER), closed());
-        store(new Proving(plan(), CLOSED_AT, true, LATER), closed());
+        store(new Proving(accepted(), CLOSED_AT, LATER), closed());
+        store(new Proving(accepted(), CLOSED_AT, true, LATER), closed());
         now = now.plusSeconds(62);
-        store(new Proving(plan(), CLOSED_AT, true, LATER), closed());
-        store(new Granting(plan(), CLOSED_AT, Rule.P, LATER), closed());
-        store(new StartingVms(plan(), LATER), told(null, null));
+        store(new Proving(accepted(), CLOSED_AT, true, LATER), closed());
+        store(new Granting(accepted(), CLOSED_AT, Rule.P, LATER), closed());
+        store(new StartingVms(accepted(), LATER), reported(null, null));
         assertThat(status.heldSeconds()).isEqualTo(64);
         assertThat(status.durations()).containsEntry("Proving", 65.0);
     }
 
     private void begin(String fence) {
-        store(new Closing(plan(), LATER), Progress.NONE);
-        store(new StoppingVms(plan(), LATER), new Progress(List.of(), 2L, fence, null, ""));
+        store(new Closing(accepted(), LATER), Progress.NONE);
+        store(new StoppingVms(accepted(), LATER), new Progress(List.of(), 2L, fence, null, ""));
     }
 
     private void granted(@Nullable LossEstimate loss) {
-        store(new Proving(plan(), CLOSED_AT, LATER), closed());
-        store(new Granting(plan(), CLOSED_AT, Rule.P, LATER), told(2L, loss));
+        store(new Proving(accepted(), CLOSED_AT, LATER), closed());
+        store(new Granting(accepted(), CLOSED_AT, Rule.P, LATER), reported(2L, loss));
         if (loss != null) {
             assertThat(status.message()).contains("Data loss: at most 4 KiB");
         }
-        store(new StartingVms(plan(), LATER), told(null, null));
+        store(new StartingVms(accepted(), LATER), reported(null, null));
     }
 
     private static Progress closed() {
-        return told(2L, null);
+        return reported(2L, null);
     }
 
-    private static Progress told(@Nullable Long closedEpoch, @Nullable LossEstimate loss) {
+    private static Progress reported(@Nullable Long closedEpoch, @Nullable LossEstimate loss) {
         return new Progress(List.of(), closedEpoch, null, loss, "");
     }
 
@@ -321,7 +322,7 @@ class FailoverStatusesTest {
                         List.of(),
                         JsonNodeFactory.instance.objectNode(),
                         JsonNodeFactory.instance.objectNode());
-        FailoverRequest order =
+        FailoverRequest request =
                 new FailoverRequest(
                         "uid-1",
                         "fo",
@@ -329,7 +330,7 @@ class FailoverStatusesTest {
                         "fo",
                         NOW,
                         new FailoverSpec("web", null, "dr", null, null, null, dryRun, null));
-        return new Stored(fact, order, new Pending(LATER), status, Limits.DEFAULT);
+        return new Stored(fact, request, new Pending(LATER), status, FailoverTimeouts.DEFAULT);
     }
 
     private @Nullable Instant deadline() {

@@ -26,8 +26,8 @@ class PastTestsTest {
 
     @Test
     void a_test_counts_for_its_group_while_it_is_there() throws IOException {
-        tell("a", ENDED);
-        tell("b", "'group': 'default/web', 'phase': 'CreatingVMs'");
+        report("a", ENDED);
+        report("b", "'group': 'default/web', 'phase': 'CreatingVMs'");
         Instant at = Instant.parse("2026-05-01T03:00:00Z");
         assertThat(tests.of(GROUP))
                 .containsExactly(new LastTest("dr/default/a", "Succeeded", at, at, null, null));
@@ -39,18 +39,18 @@ class PastTestsTest {
     /** Format 4 did not store the group of a test. */
     @Test
     void a_test_without_a_group_or_result_is_no_evidence() throws IOException {
-        tell("old", ENDED.replace("'group': 'default/web', ", ""));
-        tell("gave-way", ENDED + ", 'report': {'inconclusive': true}");
+        report("old", ENDED.replace("'group': 'default/web', ", ""));
+        report("gave-way", ENDED + ", 'report': {'inconclusive': true}");
         assertThat(tests.of(GROUP)).isEmpty();
     }
 
     @Test
     void a_test_in_another_namespace_does_not_count_for_a_group() throws IOException {
-        tell("a", ENDED.replace("default/web", "bank/web"));
+        report("a", ENDED.replace("default/web", "bank/web"));
         assertThat(tests.of(new GroupId("bank", "web"))).isEmpty();
     }
 
-    private void tell(String name, String status) throws IOException {
+    private void report(String name, String status) throws IOException {
         tests.update(
                 key(name),
                 new CustomResourceFact(

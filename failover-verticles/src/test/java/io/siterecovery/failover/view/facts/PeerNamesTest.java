@@ -22,9 +22,9 @@ class PeerNamesTest {
 
     @Test
     void a_peer_has_the_name_of_its_node() {
-        say("cluster1", "n1", peer(1, "n2.example.com"));
+        emit("cluster1", "n1", peer(1, "n2.example.com"));
         assertThat(peersOf("n1")).as("n2 was not heard yet").containsExactly("n2.example.com");
-        say("cluster2", "n2", peer(0, "n1.example.com"));
+        emit("cluster2", "n2", peer(0, "n1.example.com"));
         assertThat(peersOf("n1")).containsExactly("n2");
         assertThat(peersOf("n2")).containsExactly("n1");
         RoutedDrbdState first = report("n1");
@@ -33,17 +33,17 @@ class PeerNamesTest {
 
     @Test
     void a_host_without_an_agent_keeps_its_name() {
-        say("cluster1", "n1", peer(1, "n2"), peer(2, "tie-breaker"));
-        say("cluster2", "n2", peer(0, "n1"), peer(2, "tie-breaker"));
+        emit("cluster1", "n1", peer(1, "n2"), peer(2, "tie-breaker"));
+        emit("cluster2", "n2", peer(0, "n1"), peer(2, "tie-breaker"));
         assertThat(peersOf("n1")).containsExactly("n2", "tie-breaker");
     }
 
     /** DRBD connects no two nodes without a disk, so neither lists the other one. */
     @Test
     void an_ambiguous_node_id_is_ignored() {
-        say("cluster1", "n1", peer(1, "n2"), peer(2, "a.example.com"), peer(3, "b.example.com"));
-        say("cluster2", "n2", peer(0, "n1"), peer(2, "a.example.com"), peer(3, "b.example.com"));
-        say("cluster2", "a", peer(0, "n1"), peer(1, "n2"));
+        emit("cluster1", "n1", peer(1, "n2"), peer(2, "a.example.com"), peer(3, "b.example.com"));
+        emit("cluster2", "n2", peer(0, "n1"), peer(2, "a.example.com"), peer(3, "b.example.com"));
+        emit("cluster2", "a", peer(0, "n1"), peer(1, "n2"));
         assertThat(peersOf("n1")).containsExactly("n2", "a.example.com", "b.example.com");
     }
 
@@ -57,7 +57,7 @@ class PeerNamesTest {
                 List.of());
     }
 
-    private void say(String cluster, String node, Peer... peers) {
+    private void emit(String cluster, String node, Peer... peers) {
         view.applyDrbd(
                 cluster,
                 node,

@@ -45,9 +45,9 @@ class TenantViewTest {
     void an_older_fact_does_not_overwrite_the_response_to_our_own_write() {
         view.applyResponse(VM, vm("9", false));
         view.apply(VM, vm("8", true));
-        assertThat(seen().halted()).isTrue();
+        assertThat(observed().halted()).isTrue();
         view.apply(VM, vm("10", true));
-        assertThat(seen().halted()).isFalse();
+        assertThat(observed().halted()).isFalse();
         assertThat(changes).hasSize(2);
     }
 
@@ -56,7 +56,7 @@ class TenantViewTest {
         view.apply(VM, vm("9", false));
         changes.clear();
         view.apply(VM, vm("10", false));
-        assertThat(seen().meta().resourceVersion()).isEqualTo("10");
+        assertThat(observed().meta().resourceVersion()).isEqualTo("10");
         assertThat(changes).containsOnly(machines());
     }
 
@@ -76,7 +76,7 @@ class TenantViewTest {
         view.applyResponse(VM, vm("9", false));
         assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
         view.applyResponse(VM, vm("12", false));
-        assertThat(seen().halted()).isTrue();
+        assertThat(observed().halted()).isTrue();
     }
 
     @Test
@@ -87,7 +87,7 @@ class TenantViewTest {
         assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
         view.apply(VM, vm("11", false));
         view.patched(VM, vm("12", true));
-        assertThat(seen().halted()).isFalse();
+        assertThat(observed().halted()).isFalse();
     }
 
     @Test
@@ -95,7 +95,7 @@ class TenantViewTest {
         view.apply(VM, vm("9", false));
         view.apply(VM, vm("10", true));
         view.notFound(VM, vm("9", false));
-        assertThat(seen().halted()).isFalse();
+        assertThat(observed().halted()).isFalse();
         view.notFound(VM, vm("10", true));
         assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
     }
@@ -161,7 +161,7 @@ class TenantViewTest {
     }
 
     @Test
-    void the_base_of_an_ephemeral_disk_concerns_who_reads_it() {
+    void a_change_to_the_base_of_an_ephemeral_disk_affects_its_readers() {
         Need base = new Need("PersistentVolumeClaim", "production", "base", null);
         VirtualMachineDefinition definition =
                 new VirtualMachineDefinition("d", List.of(base), List.of(), false, null);
@@ -394,40 +394,40 @@ class TenantViewTest {
 
     @Test
     void a_report_is_as_recent_as_the_acknowledged_offset_of_its_heartbeat() {
-        view.applyHeartbeats(beats(900, null));
+        view.applyHeartbeats(heartbeats(900, null));
         assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(-1);
-        view.applyHeartbeats(beats(1000, 899L));
+        view.applyHeartbeats(heartbeats(1000, 899L));
         assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
-        view.applyHeartbeats(beats(1001, 898L));
+        view.applyHeartbeats(heartbeats(1001, 898L));
         assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
     }
 
     @Test
     void a_heartbeat_is_a_change_only_if_it_is_awaited() {
-        view.applyHeartbeats(beats(900, 899L));
+        view.applyHeartbeats(heartbeats(900, 899L));
         changes.clear();
-        view.applyHeartbeats(beats(901, 900L));
+        view.applyHeartbeats(heartbeats(901, 900L));
         assertThat(changes).isEmpty();
         view.awaitHeartbeats();
-        view.applyHeartbeats(beats(902, 900L));
+        view.applyHeartbeats(heartbeats(902, 900L));
         assertThat(changes).as("it names nothing later").isEmpty();
-        view.applyHeartbeats(beats(903, 902L));
-        view.applyHeartbeats(beats(904, 903L));
+        view.applyHeartbeats(heartbeats(903, 902L));
+        view.applyHeartbeats(heartbeats(904, 903L));
         assertThat(changes).containsExactly(new Change.HeartbeatsReceived());
     }
 
     @Test
     void positions_of_a_topic_are_reset_when_it_is_created_again() {
-        view.applyHeartbeats(beats(1000, 899L));
-        view.applyHeartbeats(beats(1001, 898L));
+        view.applyHeartbeats(heartbeats(1000, 899L));
+        view.applyHeartbeats(heartbeats(1001, 898L));
         assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
-        view.applyHeartbeats(beats(4, null));
+        view.applyHeartbeats(heartbeats(4, null));
         assertThat(view.acknowledgedOffset("cluster1", "n1")).isNegative();
-        view.applyHeartbeats(beats(6, 5L));
+        view.applyHeartbeats(heartbeats(6, 5L));
         assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(5);
     }
 
-    private static RoutedBeats beats(long offset, @Nullable Long acknowledged) {
+    private static RoutedBeats heartbeats(long offset, @Nullable Long acknowledged) {
         return new RoutedBeats(
                 "cluster1",
                 "site",
@@ -437,7 +437,7 @@ class TenantViewTest {
                                 offset, Instant.EPOCH, "inc", 1, true, acknowledged)));
     }
 
-    private VirtualMachineFact seen() {
+    private VirtualMachineFact observed() {
         return view.get(
                         VirtualMachineFact.class,
                         "cluster1",

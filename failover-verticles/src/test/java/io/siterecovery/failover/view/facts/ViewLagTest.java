@@ -23,7 +23,7 @@ class ViewLagTest {
     }
 
     @Test
-    void an_expired_heartbeat_is_silence_once_the_topic_has_nothing_after_it() {
+    void a_heartbeat_expires_once_the_topic_has_nothing_after_it() {
         assertThat(lag.isBehind(at(3))).isFalse();
         assertThat(lag.knownAt(at(5))).isEqualTo(at(3));
         assertThat(lag.sitesInDoubt(at(5))).containsExactly("id");
@@ -54,7 +54,7 @@ class ViewLagTest {
     }
 
     @Test
-    void a_site_whose_last_record_is_no_heartbeat_is_silent_when_its_topic_stops_growing() {
+    void a_site_whose_last_record_is_no_heartbeat_is_unreachable_when_its_topic_stops_growing() {
         lag.endsAt("id", 12, at(4), at(4));
         lag.endsAt("id", 12, at(7), at(7));
         assertThat(lag.isBehind(at(7))).isTrue();
@@ -64,7 +64,7 @@ class ViewLagTest {
     }
 
     @Test
-    void a_later_heartbeat_of_another_node_shows_that_one_is_silent() {
+    void a_later_heartbeat_of_another_node_shows_that_one_is_unreachable() {
         hear("b", 11, 2, 2);
         assertThat(lag.isBehind(at(4))).isTrue();
 
@@ -100,7 +100,7 @@ class ViewLagTest {
 
     private void hear(String node, long offset, int appendedAt, int now) {
         heartbeats.put(node, new RoutedBeat(offset, at(appendedAt), "run", 1, true, null));
-        lag.heard(new RoutedBeats("west", "id", heartbeats), at(now));
+        lag.onHeartbeats(new RoutedBeats("west", "id", heartbeats), at(now));
     }
 
     private static Instant at(int seconds) {

@@ -108,7 +108,7 @@ public final class ApiConnection implements AutoCloseable {
 
     /** Sends a request and returns the answer with any status code. Blocks. */
     public RawResponse send(HttpRequest request) {
-        return http.answer(request);
+        return http.exchange(request);
     }
 
     /**

@@ -57,9 +57,9 @@ public final class ApiResponses {
         throw new KubernetesFailure(Reason.OTHER, 0, "the response is not a Kubernetes object");
     }
 
-    static void requireSuccess(RawResponse answer) {
-        if (answer.code() / 100 != 2) {
-            throw failure(answer.code(), answer.body());
+    static void requireSuccess(RawResponse response) {
+        if (response.code() / 100 != 2) {
+            throw failure(response.code(), response.body());
         }
     }
 
@@ -69,28 +69,28 @@ public final class ApiResponses {
      * @throws KubernetesFailure if the API server answered itself, because it may not or could not
      *     reach the service
      */
-    public static ServiceAnswer ofService(RawResponse answer) {
+    public static ServiceAnswer ofService(RawResponse response) {
         JsonNode body = MissingNode.getInstance();
         try {
-            JsonNode read = KubernetesJson.mapper().readTree(answer.body());
+            JsonNode read = KubernetesJson.mapper().readTree(response.body());
             body = read == null ? body : read;
         } catch (JsonProcessingException e) {
             // Only the code says anything.
         }
-        if (answer.code() / 100 != 2 && body.path("kind").asText().equals("Status")) {
-            throw failure(answer.code(), answer.body());
+        if (response.code() / 100 != 2 && body.path("kind").asText().equals("Status")) {
+            throw failure(response.code(), response.body());
         }
-        return new ServiceAnswer(answer.code(), body);
+        return new ServiceAnswer(response.code(), body);
     }
 
     public static KubernetesFailure failure(int code, String body) {
         String message = "HTTP " + code;
         String status = "";
         try {
-            JsonNode answer = KubernetesJson.mapper().readTree(body);
-            if (answer != null && answer.path("kind").asText().equals("Status")) {
-                message = answer.path("message").asText(message);
-                status = answer.path("reason").asText("");
+            JsonNode response = KubernetesJson.mapper().readTree(body);
+            if (response != null && response.path("kind").asText().equals("Status")) {
+                message = response.path("message").asText(message);
+                status = response.path("reason").asText("");
             }
         } catch (JsonProcessingException e) {
             // This is not the answer of an API server. Only the code is known.

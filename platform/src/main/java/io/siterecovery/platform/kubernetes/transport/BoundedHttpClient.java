@@ -38,7 +38,7 @@ record BoundedHttpClient(HttpClient transport, Runnable succeeded) implements Ht
     }
 
     /** Waits for an answer with any status code. */
-    RawResponse answer(HttpRequest request) {
+    RawResponse exchange(HttpRequest request) {
         HttpResponse<?> response =
                 inTime(request, transport.sendAsync(request, byte[].class)).join();
         return new RawResponse(response.code(), text(response));

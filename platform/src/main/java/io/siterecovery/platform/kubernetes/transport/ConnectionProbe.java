@@ -42,9 +42,9 @@ record ConnectionProbe(
 
     /** The probe's response; empty if the responses to calls stand in for it. */
     private CompletableFuture<Optional<RawResponse>> check(
-            Duration within, CompletableFuture<RawResponse> answer, BooleanSupplier callsCount) {
+            Duration within, CompletableFuture<RawResponse> response, BooleanSupplier callsCount) {
         long before = successes.getAsLong();
-        return PauseTolerantTimeout.of(within, answer)
+        return PauseTolerantTimeout.of(within, response)
                 .thenApply(Optional::of)
                 .exceptionallyCompose(
                         thrown ->
@@ -56,26 +56,26 @@ record ConnectionProbe(
     }
 
     private CompletableFuture<RawResponse> onEachConnection(AtomicBoolean single) {
-        CompletableFuture<RawResponse> answer = new CompletableFuture<>();
+        CompletableFuture<RawResponse> response = new CompletableFuture<>();
         connections.onLoop(
                 () -> {
                     List<Future<RawResponse>> all =
-                            connections.used().stream().map(to -> ask(to, answer)).toList();
+                            connections.used().stream().map(to -> ask(to, response)).toList();
                     single.set(all.size() == 1);
                     Future.all(all)
                             .map(_ -> all.getFirst().result())
-                            .onComplete(answer::complete, answer::completeExceptionally);
+                            .onComplete(response::complete, response::completeExceptionally);
                 });
-        return answer;
+        return response;
     }
 
     private CompletableFuture<RawResponse> onNewConnection(Runnable replaced) {
-        CompletableFuture<RawResponse> answer = new CompletableFuture<>();
+        CompletableFuture<RawResponse> response = new CompletableFuture<>();
         connections.onLoop(
                 () -> {
                     Future<HttpClientConnection> candidate = connections.candidate();
                     var _ =
-                            answer.whenCompleteAsync(
+                            response.whenCompleteAsync(
                                     (_, failure) -> {
                                         connections.tested(candidate, failure == null);
                                         if (failure == null) {
@@ -83,10 +83,10 @@ record ConnectionProbe(
                                         }
                                     },
                                     connections::onLoop);
-                    ask(candidate, answer)
-                            .onComplete(answer::complete, answer::completeExceptionally);
+                    ask(candidate, response)
+                            .onComplete(response::complete, response::completeExceptionally);
                 });
-        return answer;
+        return response;
     }
 
     private Future<RawResponse> ask(Future<HttpClientConnection> to, CompletableFuture<?> awaited) {

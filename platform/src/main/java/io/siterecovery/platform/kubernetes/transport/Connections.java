@@ -160,12 +160,12 @@ final class Connections implements HttpClientAgent {
     }
 
     /** Replaces all connections by a candidate if it answered. */
-    void tested(Future<HttpClientConnection> candidate, boolean answered) {
+    void tested(Future<HttpClientConnection> candidate, boolean responded) {
         if (!candidate.equals(trial)) {
             return;
         }
         trial = null;
-        if (!answered) {
+        if (!responded) {
             close(candidate);
             return;
         }

@@ -16,20 +16,20 @@ final class PauseTolerantTimeout {
 
     private PauseTolerantTimeout() {}
 
-    static <T> CompletableFuture<T> of(Duration within, CompletableFuture<T> answer) {
+    static <T> CompletableFuture<T> of(Duration within, CompletableFuture<T> result) {
         startTimer(
-                answer,
+                result,
                 PARTS,
                 CompletableFuture.delayedExecutor(
                         within.toMillis() / PARTS, TimeUnit.MILLISECONDS, Runnable::run));
-        return answer;
+        return result;
     }
 
-    static void startTimer(CompletableFuture<?> answer, int remaining, Executor timer) {
+    static void startTimer(CompletableFuture<?> result, int remaining, Executor timer) {
         if (remaining == 0) {
-            answer.completeExceptionally(new TimeoutException());
-        } else if (!answer.isDone()) {
-            timer.execute(() -> startTimer(answer, remaining - 1, timer));
+            result.completeExceptionally(new TimeoutException());
+        } else if (!result.isDone()) {
+            timer.execute(() -> startTimer(result, remaining - 1, timer));
         }
     }
 }

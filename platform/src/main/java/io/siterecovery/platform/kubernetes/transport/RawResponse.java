@@ -45,19 +45,19 @@ public record RawResponse(int code, String body) {
     }
 
     private static Future<RawResponse> read(HttpClientResponse response) {
-        Promise<RawResponse> answer = Promise.promise();
+        Promise<RawResponse> reply = Promise.promise();
         Buffer bytes = Buffer.buffer();
         response.handler(
                 chunk -> {
                     if (bytes.length() + chunk.length() > MAX_BYTES) {
-                        answer.tryFail(tooLarge());
+                        reply.tryFail(tooLarge());
                     } else {
                         bytes.appendBuffer(chunk);
                     }
                 });
-        response.exceptionHandler(answer::tryFail);
+        response.exceptionHandler(reply::tryFail);
         response.endHandler(
-                _ -> answer.tryComplete(new RawResponse(response.statusCode(), bytes.toString())));
-        return answer.future();
+                _ -> reply.tryComplete(new RawResponse(response.statusCode(), bytes.toString())));
+        return reply.future();
     }
 }

@@ -103,14 +103,14 @@ public final class UrlClient implements ServiceClient {
             options.putHeader(HttpHeaders.AUTHORIZATION, "Bearer " + token.text());
         }
         String content = body == null ? "" : ApiConnection.text(body);
-        CompletableFuture<RawResponse> answer = new CompletableFuture<>();
+        CompletableFuture<RawResponse> response = new CompletableFuture<>();
         addresses
                 .lookUp(loop)
                 .compose(checked -> addresses.firstThatWorks(checked, next -> open(options, next)))
-                .compose(request -> RawResponse.to(request, content, answer))
-                .onComplete(answer::complete, answer::completeExceptionally);
+                .compose(request -> RawResponse.to(request, content, response))
+                .onComplete(response::complete, response::completeExceptionally);
         return Future.fromCompletionStage(
-                        answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                        response.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
                                 .thenApplyAsync(ApiResponses::ofService, ApiConnection.EXECUTOR),
                         vertx.getOrCreateContext())
                 .recover(thrown -> Future.failedFuture(failure(thrown)));

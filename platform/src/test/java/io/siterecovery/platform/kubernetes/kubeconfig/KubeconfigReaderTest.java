@@ -119,21 +119,21 @@ class KubeconfigReaderTest extends KubeconfigFixture {
     /** Editors, shells and chat programs change the encoding, but not the meaning. */
     @Test
     void the_bytes_of_other_programs_are_taken() throws Exception {
-        Kubeconfig meant = read(good);
-        assertThat(read("\uFEFF" + good)).isEqualTo(meant);
-        assertThat(read(good.replace("\n", "\r\n"))).isEqualTo(meant);
-        assertThat(read(good.replace("\n", "  \n"))).isEqualTo(meant);
-        assertThat(read(good.replace("  ", "\t"))).isEqualTo(meant);
-        assertThat(read(good.replace("  ", "\u00a0 "))).isEqualTo(meant);
-        assertThat(KubeconfigReader.read(("\uFEFF" + good).getBytes(UTF_16LE))).isEqualTo(meant);
-        assertThat(KubeconfigReader.read(good.getBytes(UTF_16BE))).isEqualTo(meant);
+        Kubeconfig expected = read(good);
+        assertThat(read("\uFEFF" + good)).isEqualTo(expected);
+        assertThat(read(good.replace("\n", "\r\n"))).isEqualTo(expected);
+        assertThat(read(good.replace("\n", "  \n"))).isEqualTo(expected);
+        assertThat(read(good.replace("  ", "\t"))).isEqualTo(expected);
+        assertThat(read(good.replace("  ", "\u00a0 "))).isEqualTo(expected);
+        assertThat(KubeconfigReader.read(("\uFEFF" + good).getBytes(UTF_16LE))).isEqualTo(expected);
+        assertThat(KubeconfigReader.read(good.getBytes(UTF_16BE))).isEqualTo(expected);
         byte[] oldWindows =
                 good.replace("name: x", "name: Zürich")
                         .replace(": x\n", ": Zürich\n")
                         .getBytes(ISO_8859_1);
-        assertThat(KubeconfigReader.read(oldWindows)).isEqualTo(meant);
+        assertThat(KubeconfigReader.read(oldWindows)).isEqualTo(expected);
         assertThat(read(Base64.getMimeEncoder().encodeToString(good.getBytes(UTF_8))))
-                .isEqualTo(meant);
+                .isEqualTo(expected);
     }
 
     @Test

@@ -85,7 +85,7 @@ class UrlClientTest {
     }
 
     @Test
-    void a_redirect_is_an_answer_and_is_not_followed() {
+    void a_redirect_is_a_response_and_is_not_followed() {
         assertThat(put(plain(), GRANTED, "/moved").code()).isEqualTo(307);
         assertThat(received).containsExactly("PUT /moved null {}");
     }

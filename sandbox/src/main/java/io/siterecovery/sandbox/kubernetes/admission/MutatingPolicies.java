@@ -60,11 +60,11 @@ public final class MutatingPolicies {
         Policy policy = Policy.parse(stored, new ArrayList<>());
         for (JsonNode mutation : stored.path("spec").path("mutations")) {
             try {
-                @Nullable Object wished =
+                @Nullable Object desired =
                         new Evaluation(policy, write, MissingNode.getInstance(), null)
                                 .compute(expression(mutation));
-                if (wished != null) {
-                    merge(object, Json.MAPPER.valueToTree(wished));
+                if (desired != null) {
+                    merge(object, Json.MAPPER.valueToTree(desired));
                 }
             } catch (CelFailure e) {
                 if (policy.failsClosed()) {
@@ -74,8 +74,8 @@ public final class MutatingPolicies {
         }
     }
 
-    private static void merge(ObjectNode into, JsonNode wished) {
-        wished.properties()
+    private static void merge(ObjectNode into, JsonNode desired) {
+        desired.properties()
                 .forEach(
                         field -> {
                             if (field.getValue().isObject()) {

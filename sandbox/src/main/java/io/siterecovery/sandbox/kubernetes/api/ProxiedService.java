@@ -21,7 +21,7 @@ public interface ProxiedService {
     record Response(int code, JsonNode body) {}
 
     /** Handles a request. The call may block. */
-    Response answer(Request request);
+    Response respond(Request request);
 
     /**
      * Whether the service has a JSON representation of its response. If not, a client that accepts

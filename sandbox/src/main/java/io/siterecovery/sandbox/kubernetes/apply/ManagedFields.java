@@ -66,10 +66,10 @@ public final class ManagedFields {
     }
 
     /** Creates an object from the configuration. */
-    public static ObjectNode create(ApiResource resource, ObjectNode wished, String manager) {
+    public static ObjectNode create(ApiResource resource, ObjectNode desired, String manager) {
         ManagedFields managed = new ManagedFields(resource, Json.object());
-        managed.put(managed.applier(manager, ""), managed.fields(wished, ""));
-        return managed.writeTo(wished.deepCopy());
+        managed.put(managed.applier(manager, ""), managed.fields(desired, ""));
+        return managed.writeTo(desired.deepCopy());
     }
 
     /**
@@ -80,7 +80,7 @@ public final class ManagedFields {
     public static ObjectNode apply(
             ApiResource resource,
             ObjectNode live,
-            ObjectNode wished,
+            ObjectNode desired,
             String manager,
             String subresource,
             boolean force) {
@@ -90,7 +90,7 @@ public final class ManagedFields {
             managed.put(earlier, managed.fields(live, "all"));
         }
         Manager applier = managed.applier(manager, subresource);
-        FieldSet now = managed.fields(wished, subresource);
+        FieldSet now = managed.fields(desired, subresource);
         FieldSet last = managed.sets.getOrDefault(applier, new FieldSet());
         FieldSet kept = now;
         for (Map.Entry<Manager, FieldSet> other : managed.sets.entrySet()) {
@@ -98,7 +98,7 @@ public final class ManagedFields {
                 kept = kept.union(other.getValue());
             }
         }
-        ObjectNode config = managed.stripped(wished, subresource);
+        ObjectNode config = managed.stripped(desired, subresource);
         JsonNode merged = Merge.merge(managed.root, live, config);
         ObjectNode next = (ObjectNode) Merge.prune(managed.root, merged, last, kept);
         FieldSet yielding =
@@ -227,8 +227,8 @@ public final class ManagedFields {
     }
 
     /** The part of a configuration that the request may write. */
-    private ObjectNode stripped(ObjectNode wished, String subresource) {
-        ObjectNode part = wished.deepCopy();
+    private ObjectNode stripped(ObjectNode desired, String subresource) {
+        ObjectNode part = desired.deepCopy();
         if (subresource.equals("status")) {
             part.retain("apiVersion", "kind", "metadata", "status");
         } else if (resource.statusSubresource()) {

@@ -46,12 +46,12 @@ final class Merge {
     }
 
     /** Returns the live value with all values of the configuration. */
-    static JsonNode merge(MergeRule rule, JsonNode live, JsonNode wished) {
-        if (live.getNodeType() != wished.getNodeType() || rule.isWhole(wished)) {
-            return wished.deepCopy();
+    static JsonNode merge(MergeRule rule, JsonNode live, JsonNode desired) {
+        if (live.getNodeType() != desired.getNodeType() || rule.isWhole(desired)) {
+            return desired.deepCopy();
         }
         Map<String, JsonNode> merged = parts(rule, live);
-        parts(rule, wished)
+        parts(rule, desired)
                 .forEach(
                         (step, part) ->
                                 merged.merge(

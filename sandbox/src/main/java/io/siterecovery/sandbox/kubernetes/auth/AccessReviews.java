@@ -23,30 +23,31 @@ public final class AccessReviews {
     /**
      * @param namespace of the path; "" if the review has none
      */
-    public ObjectNode answer(Reviews review, ObjectNode question, String namespace, User asker) {
+    public ObjectNode respond(
+            Reviews review, ObjectNode question, String namespace, User requester) {
         JsonNode spec = question.path("spec");
-        ObjectNode answer =
+        ObjectNode response =
                 Json.object().put("kind", review.kind()).put("apiVersion", review.apiVersion());
-        answer.set("metadata", Json.meta(question));
+        response.set("metadata", Json.meta(question));
         if (question.has("spec")) {
-            answer.set("spec", spec.deepCopy());
+            response.set("spec", spec.deepCopy());
         }
-        answer.set(
+        response.set(
                 "status",
                 switch (review) {
-                    case SELF_SUBJECT -> userInfo(asker);
+                    case SELF_SUBJECT -> userInfo(requester);
                     case TOKEN -> token(spec);
-                    case SELF_SUBJECT_ACCESS -> access(asker, spec);
-                    case SELF_SUBJECT_RULES -> rules(asker, spec);
+                    case SELF_SUBJECT_ACCESS -> access(requester, spec);
+                    case SELF_SUBJECT_RULES -> rules(requester, spec);
                     case SUBJECT_ACCESS -> access(subject(spec), spec);
                     case LOCAL_SUBJECT_ACCESS -> local(namespace, spec);
                 });
-        return answer;
+        return response;
     }
 
-    private static ObjectNode userInfo(User asker) {
+    private static ObjectNode userInfo(User requester) {
         ObjectNode status = Json.object();
-        status.set("userInfo", asker.info());
+        status.set("userInfo", requester.info());
         return status;
     }
 
@@ -81,12 +82,12 @@ public final class AccessReviews {
         return access(subject(spec), spec);
     }
 
-    private ObjectNode rules(User asker, JsonNode spec) {
+    private ObjectNode rules(User requester, JsonNode spec) {
         String namespace = Json.text(spec, "namespace");
         if (namespace.isEmpty()) {
             throw ApiError.badRequest("no namespace on request");
         }
-        return authorizer.rules(asker, namespace);
+        return authorizer.rules(requester, namespace);
     }
 
     private ObjectNode access(User subject, JsonNode spec) {

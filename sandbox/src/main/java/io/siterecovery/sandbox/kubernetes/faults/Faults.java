@@ -27,7 +27,7 @@ public final class Faults {
 
     /** Chooses a fault for each request; null: none. */
     public interface Evaluator {
-        @Nullable Fault judge(String user, String verb, String resource);
+        @Nullable Fault evaluate(String user, String verb, String resource);
     }
 
     /** A fault that is active until it is closed, or has occurred as often as it should. */
@@ -61,7 +61,7 @@ public final class Faults {
     private static final Evaluator LENIENT = (_, _, _) -> null;
 
     private final List<Active> active = new CopyOnWriteArrayList<>();
-    private volatile Evaluator judge = LENIENT;
+    private volatile Evaluator evaluator = LENIENT;
     private final Consumer<String> dropWatches;
     private final Runnable holeEnds;
     private volatile boolean blackHole;
@@ -91,8 +91,8 @@ public final class Faults {
     }
 
     /** Adds a function that chooses a fault for each request. */
-    public void judgedBy(Evaluator next) {
-        judge = next;
+    public void evaluatedBy(Evaluator next) {
+        evaluator = next;
     }
 
     /** Closes every open watch on the resource ("" for all) without an error. */
@@ -124,7 +124,7 @@ public final class Faults {
     /** Ends all faults. */
     public void clear() {
         active.clear();
-        judge = LENIENT;
+        evaluator = LENIENT;
         if (stale) {
             staleLists(false);
         }
@@ -148,7 +148,7 @@ public final class Faults {
                 }
             }
         }
-        return judge.judge(user, verb, resource);
+        return evaluator.evaluate(user, verb, resource);
     }
 
     /** The error that a real API server would return to the client. */

@@ -75,7 +75,7 @@ final class Bodies {
     /**
      * Adds duplicate keys to a call. They are visible in the body only, and not in the parsed tree.
      */
-    static Call judged(Call unnamed, Request request) {
+    static Call evaluated(Call unnamed, Request request) {
         String manager = request.param("fieldManager");
         Call call = manager.isEmpty() ? unnamed : unnamed.managedBy(manager);
         if (call.fieldValidation() == Call.FieldValidation.Ignore

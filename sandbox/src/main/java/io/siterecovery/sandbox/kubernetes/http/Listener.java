@@ -149,12 +149,12 @@ public final class Listener extends VerticleBase {
         Context loop = context;
         workers.execute(
                 () -> {
-                    Reply reply = answer(http, certified, body);
+                    Reply reply = respond(http, certified, body);
                     loop.runOnContext(v -> send(http.response(), reply));
                 });
     }
 
-    private Reply answer(HttpServerRequest http, User certified, Buffer body) {
+    private Reply respond(HttpServerRequest http, User certified, Buffer body) {
         try {
             if (body.length() > MAX_BODY_BYTES) {
                 throw new ApiError(

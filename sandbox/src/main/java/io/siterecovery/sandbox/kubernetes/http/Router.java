@@ -68,16 +68,16 @@ final class Router {
             return Reply.text(406, "406: Not Acceptable\n\nAvailable representations: ");
         }
         boolean empty = request.body().length() == 0;
-        ProxiedService.Response answer =
-                service.answer(
+        ProxiedService.Response response =
+                service.respond(
                         new ProxiedService.Request(
                                 request.method(),
                                 path,
                                 request.query().getAll(service.parameter()),
                                 empty ? MissingNode.getInstance() : Bodies.json(request)));
-        return answer.body().isTextual()
-                ? Reply.text(answer.code(), answer.body().asText())
-                : Reply.json(answer.code(), answer.body());
+        return response.body().isTextual()
+                ? Reply.text(response.code(), response.body().asText())
+                : Reply.json(response.code(), response.body());
     }
 
     private void authorize(Request request, RequestInfo info) {
@@ -213,7 +213,7 @@ final class Router {
             throw ApiError.methodNotAllowed();
         }
         ObjectNode question = Bodies.object(request);
-        return Reply.json(201, reviews.answer(review, question, info.namespace(), request.user()));
+        return Reply.json(201, reviews.respond(review, question, info.namespace(), request.user()));
     }
 
     private Reply openApi(Request request) {
@@ -277,21 +277,21 @@ final class Router {
     }
 
     private static boolean dryRun(Request request) {
-        String wish = request.param("dryRun");
-        if (!wish.isEmpty() && !wish.equals("All")) {
+        String desired = request.param("dryRun");
+        if (!desired.isEmpty() && !desired.equals("All")) {
             throw ApiError.invalid(
                     "Options.meta.k8s.io",
                     "",
                     List.of(
                             FieldError.notSupported(
-                                    "dryRun", Json.arrayOf(List.of(wish)), List.of("All"))));
+                                    "dryRun", Json.arrayOf(List.of(desired)), List.of("All"))));
         }
-        return wish.equals("All");
+        return desired.equals("All");
     }
 
     private static Call.FieldValidation fieldValidation(Request request) {
-        String wish = request.param("fieldValidation");
-        return switch (wish) {
+        String desired = request.param("fieldValidation");
+        return switch (desired) {
             // The real API server's own default is Warn.
             case "", "Warn" -> Call.FieldValidation.Warn;
             case "Ignore" -> Call.FieldValidation.Ignore;
@@ -303,7 +303,7 @@ final class Router {
                             List.of(
                                     FieldError.notSupported(
                                             "fieldValidation",
-                                            Json.object().textNode(wish),
+                                            Json.object().textNode(desired),
                                             List.of("", "Ignore", "Strict", "Warn"))));
         };
     }

@@ -176,7 +176,7 @@ final class Verbs {
                 request,
                 call,
                 201,
-                cluster.writer().create(Bodies.judged(call, request), Bodies.object(request)),
+                cluster.writer().create(Bodies.evaluated(call, request), Bodies.object(request)),
                 form);
     }
 
@@ -191,7 +191,8 @@ final class Verbs {
     }
 
     private Write update(Request request, Call call) {
-        return () -> cluster.writer().update(Bodies.judged(call, request), Bodies.object(request));
+        return () ->
+                cluster.writer().update(Bodies.evaluated(call, request), Bodies.object(request));
     }
 
     private Write patch(Request request, Call call) {
@@ -207,12 +208,12 @@ final class Verbs {
             return () ->
                     cluster.writer()
                             .apply(
-                                    Bodies.judged(call, request),
+                                    Bodies.evaluated(call, request),
                                     Bodies.yamlObject(request),
                                     request.flag("force"));
         }
         UnaryOperator<ObjectNode> change = change(request, call.resource());
-        return () -> cluster.writer().patch(Bodies.judged(call, request), change);
+        return () -> cluster.writer().patch(Bodies.evaluated(call, request), change);
     }
 
     private static UnaryOperator<ObjectNode> change(Request request, ApiResource resource) {

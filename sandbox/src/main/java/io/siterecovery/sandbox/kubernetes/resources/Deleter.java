@@ -216,8 +216,8 @@ public final class Deleter {
 
     private static long gracePeriod(ApiResource resource, Options options, ObjectNode object) {
         long byKind = resource.strategy().gracePeriodSeconds(object);
-        Long wished = options.gracePeriodSeconds();
-        return byKind == 0 || wished == null ? byKind : wished;
+        Long desired = options.gracePeriodSeconds();
+        return byKind == 0 || desired == null ? byKind : desired;
     }
 
     private static boolean isFree(ObjectNode object) {

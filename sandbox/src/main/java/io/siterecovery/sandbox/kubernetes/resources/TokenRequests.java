@@ -47,25 +47,25 @@ public final class TokenRequests {
                                 bound(account, spec.path("boundObjectRef")),
                                 audiences,
                                 expires);
-        ObjectNode answer =
+        ObjectNode response =
                 Json.object()
                         .put("kind", "TokenRequest")
                         .put("apiVersion", "authentication.k8s.io/v1");
-        answer.putObject("metadata")
+        response.putObject("metadata")
                 .put("name", account.name())
                 .put("namespace", account.namespace())
                 .put("creationTimestamp", Metadata.now());
-        ObjectNode told = answer.putObject("spec").put("expirationSeconds", seconds);
-        told.set("audiences", Json.arrayOf(audiences));
+        ObjectNode reported = response.putObject("spec").put("expirationSeconds", seconds);
+        reported.set("audiences", Json.arrayOf(audiences));
         if (spec.has("boundObjectRef")) {
-            told.set("boundObjectRef", spec.path("boundObjectRef").deepCopy());
+            reported.set("boundObjectRef", spec.path("boundObjectRef").deepCopy());
         }
-        answer.putObject("status")
+        response.putObject("status")
                 .put("token", token)
                 .put(
                         "expirationTimestamp",
                         Instant.ofEpochSecond(expires.getEpochSecond()).toString());
-        return answer;
+        return response;
     }
 
     private ServiceAccountTokens.Bound bound(Stored account, JsonNode ref) {

@@ -98,9 +98,9 @@ public final class Writer {
     }
 
     /** Server-side apply: creates the object, or merges the configuration into it. */
-    public WriteResult apply(Call call, ObjectNode wished, boolean force) {
+    public WriteResult apply(Call call, ObjectNode desired, boolean force) {
         ApiResource resource = call.resource();
-        MetadataCheck.check(call, wished);
+        MetadataCheck.check(call, desired);
         ObjectTable table = cluster.table(resource);
         if (cluster.store().get(table, resource.scope(call.namespace()), call.name()) == null) {
             if (!call.subresource().isEmpty()) {
@@ -108,7 +108,7 @@ public final class Writer {
             }
             requireRight(call);
             WriteResult created =
-                    create(call, ManagedFields.create(resource, wished, call.manager()), true);
+                    create(call, ManagedFields.create(resource, desired, call.manager()), true);
             return new WriteResult(created.object(), created.warnings(), true);
         }
         return change(
@@ -116,7 +116,7 @@ public final class Writer {
                 "patch",
                 live ->
                         ManagedFields.apply(
-                                resource, live, wished, call.manager(), call.subresource(), force),
+                                resource, live, desired, call.manager(), call.subresource(), force),
                 true);
     }
 
@@ -188,11 +188,11 @@ public final class Writer {
             throw ApiError.notFound(resource, call.name());
         }
         ObjectNode before = versioned(resource, current);
-        ObjectNode wished = change.apply(versioned(resource, current));
-        MetadataCheck.checkSame(call, wished, before);
-        ObjectNode next = scopeOfChange(call, wished, before);
+        ObjectNode desired = change.apply(versioned(resource, current));
+        MetadataCheck.checkSame(call, desired, before);
+        ObjectNode next = scopeOfChange(call, desired, before);
         if (applied) {
-            Json.copyField(Json.meta(wished), Json.meta(next), "managedFields");
+            Json.copyField(Json.meta(desired), Json.meta(next), "managedFields");
         }
         Metadata.carryOver(resource, next, before);
         List<String> warnings = new ArrayList<>(shape(call, next));
@@ -223,16 +223,16 @@ public final class Writer {
     }
 
     /** The part of the change that the request may make: only the status, or all but the status. */
-    private static ObjectNode scopeOfChange(Call call, ObjectNode wished, ObjectNode before) {
+    private static ObjectNode scopeOfChange(Call call, ObjectNode desired, ObjectNode before) {
         if (call.subresource().equals("status")) {
             ObjectNode next = before.deepCopy();
-            Json.copyField(wished, next, "status");
+            Json.copyField(desired, next, "status");
             return next;
         }
         if (call.resource().statusSubresource()) {
-            Json.copyField(before, wished, "status");
+            Json.copyField(before, desired, "status");
         }
-        return wished;
+        return desired;
     }
 
     private static void count(ApiResource resource, ObjectNode next, ObjectNode before) {

@@ -92,7 +92,7 @@ final class Validator {
             errors.add(FieldError.tooMany(path, value.size(), maximum.longValue()));
         }
         SchemaNode items = schema.items();
-        Set<JsonNode> seen = new HashSet<>();
+        Set<JsonNode> visited = new HashSet<>();
         String listType = Json.text(schema.raw(), "x-kubernetes-list-type");
         for (int i = 0; i < value.size(); i++) {
             String at = path + "[" + i + "]";
@@ -100,7 +100,7 @@ final class Validator {
                 shape(items, value.get(i), at);
             }
             JsonNode identity = identity(schema, listType, value.get(i));
-            if (identity != null && !seen.add(identity)) {
+            if (identity != null && !visited.add(identity)) {
                 errors.add(FieldError.duplicate(at, FieldError.shown(identity)));
             }
         }

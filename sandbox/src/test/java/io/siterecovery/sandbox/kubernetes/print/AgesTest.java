@@ -26,7 +26,7 @@ class AgesTest {
         "P800D, 2y70d",
         "P3650D, 10y"
     })
-    void tells_ages_as_kubectl_does(Duration age, String told) {
-        assertThat(Ages.human(age)).isEqualTo(told);
+    void formats_ages_as_kubectl_does(Duration age, String reported) {
+        assertThat(Ages.human(age)).isEqualTo(reported);
     }
 }

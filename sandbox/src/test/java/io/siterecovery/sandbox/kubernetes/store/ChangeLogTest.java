@@ -36,7 +36,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void a_watch_that_fell_behind_is_told_so() throws Exception {
+    void a_watch_that_fell_behind_gets_an_error() throws Exception {
         ObjectStore store = new ObjectStore();
         ObjectTable table = store.table("things", List.of());
         Watch watch = store.watch(table, 0, () -> {});

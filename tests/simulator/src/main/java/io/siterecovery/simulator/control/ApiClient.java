@@ -212,7 +212,7 @@ final class ApiClient implements KubernetesApi {
     @Override
     public Future<ServiceAnswer> callService(ServiceRequest request) {
         Promise<ServiceAnswer> done = Promise.promise();
-        Promise<ServiceAnswer> heard = Promise.promise();
+        Promise<ServiceAnswer> received = Promise.promise();
         Supplier<Boolean> effect =
                 () -> {
                     world.linstor().orElseThrow().ask(request, done::tryComplete);
@@ -227,28 +227,32 @@ final class ApiClient implements KubernetesApi {
                 request.method().equals("GET")
                         ? read(what, effect)
                         : write(new Write(key(LINSTOR, "", request.path()), what, body), effect);
-        sent.onFailure(heard::tryFail)
+        sent.onFailure(received::tryFail)
                 .onSuccess(
                         _ ->
                                 done.future()
                                         .onSuccess(
-                                                answer -> answer(() -> heard.tryComplete(answer))));
-        return heard.future();
+                                                response ->
+                                                        respond(
+                                                                () ->
+                                                                        received.tryComplete(
+                                                                                response))));
+        return received.future();
     }
 
     @Override
     public Watch follow(
-            ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
+            ResourceKind kind, @Nullable String namespace, Selector selector, Follower handler) {
         if (namespace == null || selector.fields() == null) {
-            return new KindWatch(process, server, kind, namespace, network, follower);
+            return new KindWatch(process, server, kind, namespace, network, handler);
         }
         return new ObjectWatch(
                 process,
                 server,
                 ObjectWatch.named(kind, namespace, selector.fields()),
                 () -> network.reaches(cluster),
-                follower,
-                network.dice());
+                handler,
+                network.random());
     }
 
     private <T> Future<T> read(String what, Supplier<T> effect) {
@@ -260,14 +264,14 @@ final class ApiClient implements KubernetesApi {
         Supplier<T> told =
                 () -> {
                     T result = effect.get();
-                    process.story()
+                    process.trace()
                             .log(process.name(), () -> "✓ " + cluster + ": " + write.shown());
                     return result;
                 };
         calls.made(author, cluster + ": " + write.verb() + " " + write.key(), write.key());
-        WriteInterceptor.Action order = interference.beforeWrite(process, cluster, write);
+        WriteInterceptor.Action action = interference.beforeWrite(process, cluster, write);
         Network.Delivery fate = network.delivery();
-        return switch (order) {
+        return switch (action) {
             case GO_ON -> call(write.shown(), fate, told);
             case LOSE_THE_ANSWER ->
                     call(
@@ -294,7 +298,7 @@ final class ApiClient implements KubernetesApi {
     private <T> Future<T> call(String what, Network.Delivery fate, Supplier<T> effect) {
         Promise<T> promise = Promise.promise();
         EventQueue.Entry deadline =
-                process.agenda().after(DEADLINE, () -> answer(() -> fail(promise)));
+                process.agenda().after(DEADLINE, () -> respond(() -> fail(promise)));
         promise.future().onComplete(_ -> deadline.cancel());
         // A process that was paused while it sent continues with the request.
         process.deliver(
@@ -307,9 +311,9 @@ final class ApiClient implements KubernetesApi {
     private <T> void arrive(
             String what, Network.Delivery fate, Supplier<T> effect, Promise<T> promise) {
         if (fate.lost() || !network.reaches(cluster)) {
-            process.story().log(process.name(), () -> "✗ " + cluster + ": lost: " + what);
+            process.trace().log(process.name(), () -> "✗ " + cluster + ": lost: " + what);
             if (!fate.lost() && network.refuses(cluster)) {
-                answered(fate, () -> fail(promise));
+                onResponse(fate, () -> fail(promise));
             }
             return;
         }
@@ -317,7 +321,7 @@ final class ApiClient implements KubernetesApi {
         try {
             result = effect.get();
         } catch (KubernetesFailure failure) {
-            process.story()
+            process.trace()
                     .log(
                             process.name(),
                             () ->
@@ -329,19 +333,19 @@ final class ApiClient implements KubernetesApi {
                                             + failure.reason()
                                             + " "
                                             + failure.message());
-            answered(fate, () -> promise.tryFail(failure));
+            onResponse(fate, () -> promise.tryFail(failure));
             return;
         }
-        answered(fate, () -> promise.tryComplete(result));
+        onResponse(fate, () -> promise.tryComplete(result));
     }
 
-    private void answered(Network.Delivery fate, Runnable completion) {
-        if (!fate.answerLost()) {
-            process.agenda().after(fate.answer(), () -> answer(completion));
+    private void onResponse(Network.Delivery fate, Runnable completion) {
+        if (!fate.responseLost()) {
+            process.agenda().after(fate.answer(), () -> respond(completion));
         }
     }
 
-    private void answer(Runnable completion) {
+    private void respond(Runnable completion) {
         process.deliver(() -> process.agenda().onThread(completion));
     }
 

@@ -14,16 +14,16 @@ public interface Bugs {
     /** The unmodified product. */
     Bugs NONE = new Bugs() {};
 
-    default Decisions decisions(Decisions sound) {
-        return sound;
+    default Decisions decisions(Decisions original) {
+        return original;
     }
 
-    default Ports ports(Ports sound) {
-        return sound;
+    default Ports ports(Ports original) {
+        return original;
     }
 
-    default TenantExecutor turns(TenantExecutor sound) {
-        return sound;
+    default TenantExecutor turns(TenantExecutor original) {
+        return original;
     }
 
     default boolean watches(WatchedKind kind) {

@@ -37,7 +37,7 @@ final class ClusterWatcher {
 
     /** Called for each PersistentVolume. */
     interface OnVolume {
-        void seen(String key, @Nullable ClusterFact fact);
+        void onChange(String key, @Nullable ClusterFact fact);
     }
 
     private static final int NO_RUN = -1;
@@ -109,7 +109,7 @@ final class ClusterWatcher {
         WatchedKind kind = random.of(List.copyOf(streams.keySet()));
         Stream stream = streams.get(kind);
         if (stream != null) {
-            process.story()
+            process.trace()
                     .log(
                             process.name(),
                             () -> "watch of " + kind + " on " + server.name() + " died");
@@ -144,8 +144,8 @@ final class ClusterWatcher {
     }
 
     private void probe() {
-        boolean answers = network.reaches(server.name());
-        long takes = answers ? random.around(3 * EventQueue.MILLI) : PROBE_DEADLINE;
+        boolean reachable = network.reaches(server.name());
+        long takes = reachable ? random.around(3 * EventQueue.MILLI) : PROBE_DEADLINE;
         process.agenda()
                 .after(
                         takes,
@@ -155,10 +155,10 @@ final class ClusterWatcher {
                                             if (closed) {
                                                 return;
                                             }
-                                            turned(answers);
+                                            turned(reachable);
                                             process.agenda()
                                                     .after(
-                                                            answers ? CALM : DOUBT,
+                                                            reachable ? CALM : DOUBT,
                                                             () -> process.deliver(this::again));
                                         }));
     }
@@ -169,13 +169,13 @@ final class ClusterWatcher {
         }
     }
 
-    private void turned(boolean answers) {
-        boolean back = known && answers && !reachable;
-        if (!known || reachable != answers) {
+    private void turned(boolean responds) {
+        boolean back = known && responds && !reachable;
+        if (!known || reachable != responds) {
             since = process.clock().instant();
         }
         known = true;
-        reachable = answers;
+        reachable = responds;
         if (back) {
             streams.values().stream()
                     .filter(s -> !s.listed)
@@ -251,7 +251,7 @@ final class ClusterWatcher {
             out.put(key, (Record) fact);
         }
         if (kind == WatchedKind.PERSISTENT_VOLUME) {
-            onVolume.seen(key, fact);
+            onVolume.onChange(key, fact);
         }
     }
 
@@ -327,7 +327,7 @@ final class ClusterWatcher {
         private void listed(List<Stored> there) {
             TreeSet<String> gone = new TreeSet<>(observed.keySet());
             for (Stored object : there) {
-                gone.remove(place(object));
+                gone.remove(location(object));
                 observed(object);
             }
             gone.forEach(this::vanished);
@@ -381,7 +381,7 @@ final class ClusterWatcher {
                         observed(change.now());
                     }
                 } else if (change.before() != null) {
-                    vanished(place(change.before()));
+                    vanished(location(change.before()));
                 }
             }
         }
@@ -429,20 +429,20 @@ final class ClusterWatcher {
                                             }));
         }
 
-        private String place(Stored object) {
+        private String location(Stored object) {
             return object.key().namespace() + "/" + object.key().name();
         }
 
         private void observed(Stored object) {
-            observed.put(place(object), "");
+            observed.put(location(object), "");
             facts.observed(kind, object.key().namespace(), object.key().name(), object.fact(kind))
                     .forEach(ClusterWatcher.this::apply);
         }
 
-        private void vanished(String place) {
-            observed.remove(place);
-            int slash = place.indexOf('/');
-            facts.vanished(kind, place.substring(0, slash), place.substring(slash + 1))
+        private void vanished(String location) {
+            observed.remove(location);
+            int slash = location.indexOf('/');
+            facts.vanished(kind, location.substring(0, slash), location.substring(slash + 1))
                     .forEach(ClusterWatcher.this::apply);
         }
 
@@ -454,7 +454,7 @@ final class ClusterWatcher {
                         && !observed.containsKey(key.substring(prefix.length()))) {
                     out.remove(key);
                     if (kind == WatchedKind.PERSISTENT_VOLUME) {
-                        onVolume.seen(key, null);
+                        onVolume.onChange(key, null);
                     }
                 }
             }

@@ -149,6 +149,6 @@ public final class ControlPlane {
 
     /** Relists all broken watches now. */
     public void restartWatches() {
-        tenancies.getOrDefault(current(), List.of()).forEach(TenantProcess::mendWatches);
+        tenancies.getOrDefault(current(), List.of()).forEach(TenantProcess::repairWatches);
     }
 }

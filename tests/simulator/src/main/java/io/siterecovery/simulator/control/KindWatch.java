@@ -23,7 +23,7 @@ final class KindWatch implements Watch {
     private final ResourceKind kind;
     private final @Nullable String namespace;
     private final Network network;
-    private final Follower follower;
+    private final Follower handler;
     private Map<ObjectKey, Long> versions = Map.of();
     private boolean listed;
     private boolean lost;
@@ -36,13 +36,13 @@ final class KindWatch implements Watch {
             ResourceKind kind,
             @Nullable String namespace,
             Network network,
-            Follower follower) {
+            Follower handler) {
         this.process = process;
         this.server = server;
         this.kind = kind;
         this.namespace = namespace;
         this.network = network;
-        this.follower = follower;
+        this.handler = handler;
         server.listen(
                 change -> {
                     if (change.key().kind().equals(kind)) {
@@ -56,7 +56,7 @@ final class KindWatch implements Watch {
         if (!closed && !scheduled) {
             scheduled = true;
             process.agenda()
-                    .after(network.dice().around(usualMicros), () -> process.deliver(this::read));
+                    .after(network.random().around(usualMicros), () -> process.deliver(this::read));
         }
     }
 
@@ -66,7 +66,7 @@ final class KindWatch implements Watch {
             if (!lost) {
                 report(
                         () ->
-                                follower.lost(
+                                handler.lost(
                                         new KubernetesFailure(
                                                 KubernetesFailure.Reason.UNREACHABLE,
                                                 0,
@@ -82,14 +82,14 @@ final class KindWatch implements Watch {
         for (Stored object : server.list(kind, namespace).toList()) {
             versions.put(object.key(), object.version());
             if (before.getOrDefault(object.key(), 0L) != object.version()) {
-                report(() -> follower.observed(object.object()));
+                report(() -> handler.observed(object.object()));
             }
         }
         before.keySet().stream()
                 .filter(key -> !versions.containsKey(key))
-                .forEach(key -> report(() -> follower.vanished(key.namespace(), key.name())));
+                .forEach(key -> report(() -> handler.vanished(key.namespace(), key.name())));
         if (!listed) {
-            report(follower::listed);
+            report(handler::listed);
         }
         listed = true;
         lost = false;

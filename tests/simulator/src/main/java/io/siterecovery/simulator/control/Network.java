@@ -14,18 +14,18 @@ public final class Network {
      * @param send microseconds until it takes effect
      * @param lost whether it never takes effect
      * @param answer microseconds from then until the response
-     * @param answerLost whether the response is lost
+     * @param responseLost whether the response is lost
      */
-    record Delivery(long send, boolean lost, long answer, boolean answerLost) {}
+    record Delivery(long send, boolean lost, long answer, boolean responseLost) {}
 
-    private final RandomSource dice;
+    private final RandomSource randomSource;
     private final Set<String> down = new TreeSet<>();
     private final Set<String> refusing = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
     private double unreliable;
 
     public Network(RandomSource random) {
-        this.dice = random;
+        this.randomSource = random;
     }
 
     /** Stops a cluster's API server, so that calls time out or are refused. */
@@ -33,7 +33,7 @@ public final class Network {
         refusing.remove(cluster);
         if (now) {
             down.add(cluster);
-            if (dice.chance(0.5)) {
+            if (randomSource.chance(0.5)) {
                 refusing.add(cluster);
             }
         } else {
@@ -63,16 +63,18 @@ public final class Network {
         unreliable = share;
     }
 
-    RandomSource dice() {
-        return dice;
+    RandomSource random() {
+        return randomSource;
     }
 
     Delivery delivery() {
-        boolean late = dice.chance(unreliable / 4);
+        boolean late = randomSource.chance(unreliable / 4);
         return new Delivery(
-                late ? dice.between(1, 60) * EventQueue.SECOND : dice.around(2 * EventQueue.MILLI),
-                dice.chance(unreliable / 2),
-                dice.around(2 * EventQueue.MILLI),
-                dice.chance(unreliable / 2));
+                late
+                        ? randomSource.between(1, 60) * EventQueue.SECOND
+                        : randomSource.around(2 * EventQueue.MILLI),
+                randomSource.chance(unreliable / 2),
+                randomSource.around(2 * EventQueue.MILLI),
+                randomSource.chance(unreliable / 2));
     }
 }

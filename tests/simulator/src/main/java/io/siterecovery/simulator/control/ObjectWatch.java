@@ -21,7 +21,7 @@ final class ObjectWatch implements Watch {
     private final ApiServer server;
     private final ObjectKey key;
     private final BooleanSupplier reachable;
-    private final Follower follower;
+    private final Follower handler;
     private final RandomSource random;
     private boolean known;
     private boolean there;
@@ -33,13 +33,13 @@ final class ObjectWatch implements Watch {
             ApiServer server,
             ObjectKey key,
             BooleanSupplier reachable,
-            Follower follower,
+            Follower handler,
             RandomSource random) {
         this.process = process;
         this.server = server;
         this.key = key;
         this.reachable = reachable;
-        this.follower = follower;
+        this.handler = handler;
         this.random = random;
         server.listen(
                 change -> {
@@ -57,11 +57,11 @@ final class ObjectWatch implements Watch {
     private void soon(long micros) {
         if (!closed && !looking) {
             looking = true;
-            process.agenda().after(micros, () -> process.deliver(this::look));
+            process.agenda().after(micros, () -> process.deliver(this::poll));
         }
     }
 
-    private void look() {
+    private void poll() {
         looking = false;
         if (closed) {
             return;
@@ -71,13 +71,12 @@ final class ObjectWatch implements Watch {
             return;
         }
         Optional<Stored> now = server.get(key);
-        now.ifPresent(
-                object -> process.agenda().onThread(() -> follower.observed(object.object())));
+        now.ifPresent(object -> process.agenda().onThread(() -> handler.observed(object.object())));
         if (!known) {
             known = true;
-            process.agenda().onThread(follower::listed);
+            process.agenda().onThread(handler::listed);
         } else if (there && now.isEmpty()) {
-            process.agenda().onThread(() -> follower.vanished(key.namespace(), key.name()));
+            process.agenda().onThread(() -> handler.vanished(key.namespace(), key.name()));
         }
         there = now.isPresent();
     }

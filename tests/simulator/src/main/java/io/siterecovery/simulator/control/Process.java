@@ -17,7 +17,7 @@ public final class Process {
 
     private final String name;
     private final EventQueue agenda;
-    private final RunTrace story;
+    private final RunTrace runTrace;
     private final long clockOffset;
     private final double clockRate;
     private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
@@ -32,7 +32,7 @@ public final class Process {
     Process(String name, EventQueue events, RunTrace trace, long clockOffset, double clockRate) {
         this.name = name;
         this.agenda = events;
-        this.story = trace;
+        this.runTrace = trace;
         this.clockOffset = clockOffset;
         this.clockRate = clockRate;
     }
@@ -53,8 +53,8 @@ public final class Process {
         return agenda;
     }
 
-    RunTrace story() {
-        return story;
+    RunTrace trace() {
+        return runTrace;
     }
 
     /** Delivers an event to the process, deferring it while the process is paused. */
@@ -68,7 +68,7 @@ public final class Process {
 
     public void kill() {
         if (alive) {
-            story.log(name, () -> "is killed");
+            runTrace.log(name, () -> "is killed");
         }
         alive = false;
         backlog.clear();
@@ -77,7 +77,7 @@ public final class Process {
     public void pause(long micros) {
         if (!paused && alive) {
             paused = true;
-            story.log(name, () -> "is paused for " + micros / 1000 + " ms");
+            runTrace.log(name, () -> "is paused for " + micros / 1000 + " ms");
             agenda.after(micros, this::resume);
         }
     }
@@ -85,7 +85,7 @@ public final class Process {
     public void resume() {
         if (paused) {
             paused = false;
-            story.log(name, () -> "resumes");
+            runTrace.log(name, () -> "resumes");
             while (!paused && !backlog.isEmpty()) {
                 deliver(backlog.poll());
             }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The environment that all processes share.
  *
- * @param watchTrouble how often a watch event is delayed or duplicated
- * @param topicTrouble how often a record is delayed or duplicated
+ * @param watchFaultRate how often a watch event is delayed or duplicated
+ * @param topicFaultRate how often a record is delayed or duplicated
  * @param calls called for each call
  * @param published called for each published record
  */
@@ -19,8 +19,8 @@ public record ProcessEnvironment(
         Network network,
         WriteInterceptor interference,
         Bugs bugs,
-        DoubleSupplier watchTrouble,
-        DoubleSupplier topicTrouble,
+        DoubleSupplier watchFaultRate,
+        DoubleSupplier topicFaultRate,
         Calls calls,
         Published published) {
 

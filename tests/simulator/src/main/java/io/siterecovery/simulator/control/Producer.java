@@ -26,13 +26,13 @@ final class Producer implements EventWriter {
     private final long term;
     private final Broker broker;
     private final RandomSource random;
-    private final BiConsumer<String, String> told;
+    private final BiConsumer<String, String> listener;
     private final Map<String, String> signed;
     private long lastArrival;
 
     /**
      * @param term higher for a later assignment of the deployment
-     * @param told called with each record's topic and key
+     * @param listener called with each record's topic and key
      */
     Producer(
             Process process,
@@ -40,12 +40,12 @@ final class Producer implements EventWriter {
             long term,
             Broker broker,
             RandomSource random,
-            BiConsumer<String, String> told) {
+            BiConsumer<String, String> listener) {
         this.process = process;
         this.term = term;
         this.broker = broker;
         this.random = random;
-        this.told = told;
+        this.listener = listener;
         this.signed = Map.of(TERM, Long.toString(term), "ce_id", instanceId + "-0");
     }
 
@@ -56,7 +56,7 @@ final class Producer implements EventWriter {
     }
 
     Future<Long> append(String topic, String key, @Nullable Record data) {
-        told.accept(topic, key);
+        listener.accept(topic, key);
         Promise<Long> promise = Promise.promise();
         EventQueue events = process.agenda();
         lastArrival = Math.max(lastArrival, events.micros() + random.around(EventQueue.MILLI));
@@ -69,7 +69,7 @@ final class Producer implements EventWriter {
                                                 () -> {
                                                     long offset =
                                                             broker.append(topic, key, data, signed);
-                                                    answer(() -> promise.tryComplete(offset));
+                                                    respond(() -> promise.tryComplete(offset));
                                                 })));
         return promise.future();
     }
@@ -86,7 +86,8 @@ final class Producer implements EventWriter {
         EventQueue events = process.agenda();
         EventQueue.Entry deadline =
                 events.after(
-                        DEADLINE, () -> answer(() -> promise.tryFail("the broker is unreachable")));
+                        DEADLINE,
+                        () -> respond(() -> promise.tryFail("the broker is unreachable")));
         promise.future().onComplete(_ -> deadline.cancel());
         events.after(
                 random.around(EventQueue.MILLI),
@@ -95,13 +96,13 @@ final class Producer implements EventWriter {
                         long end = broker.topic(topic).end();
                         events.after(
                                 random.around(EventQueue.MILLI),
-                                () -> answer(() -> promise.tryComplete(end)));
+                                () -> respond(() -> promise.tryComplete(end)));
                     }
                 });
         return promise.future();
     }
 
-    private void answer(Runnable completion) {
+    private void respond(Runnable completion) {
         process.deliver(() -> process.agenda().onThread(completion));
     }
 }

@@ -25,7 +25,7 @@ final class Router {
     private final Map<String, AgentProgress> agents = new TreeMap<>();
     private final PendingAcknowledgements words = new PendingAcknowledgements();
     private boolean live;
-    private boolean beatsChanged;
+    private boolean heartbeatsChanged;
     private boolean closed;
 
     Router(
@@ -43,7 +43,7 @@ final class Router {
 
     void caughtUp() {
         live = true;
-        publishBeats();
+        publishHeartbeats();
         tick();
     }
 
@@ -74,10 +74,10 @@ final class Router {
                 AgentProgress progress = agent(heartbeat.node());
                 RoutedBeat now =
                         progress.heartbeat(heartbeat, event.offset(), event.appendedAt(), live);
-                beatsChanged = true;
+                heartbeatsChanged = true;
                 boolean confirms = words.acknowledgedBy(heartbeat.node(), now.acknowledgedOffset());
                 if (live && (confirms || progress.lastHeartbeatChanged())) {
-                    publishBeats();
+                    publishHeartbeats();
                 }
             }
             case null -> tombstone(event);
@@ -116,16 +116,16 @@ final class Router {
                                 process.deliver(
                                         () -> {
                                             if (!closed) {
-                                                if (beatsChanged) {
-                                                    publishBeats();
+                                                if (heartbeatsChanged) {
+                                                    publishHeartbeats();
                                                 }
                                                 tick();
                                             }
                                         }));
     }
 
-    private void publishBeats() {
-        beatsChanged = false;
+    private void publishHeartbeats() {
+        heartbeatsChanged = false;
         Map<String, RoutedBeat> heartbeats = new TreeMap<>();
         agents.forEach(
                 (node, progress) -> {

@@ -150,7 +150,7 @@ final class TenantProcess {
                         this::volume,
                         frontends(cluster),
                         random.fork(),
-                        around.watchTrouble()));
+                        around.watchFaultRate()));
     }
 
     /** Begins with the DRBDVolumes that an earlier run has published, as the product does. */
@@ -223,7 +223,7 @@ final class TenantProcess {
                 topic,
                 since,
                 random.fork(),
-                around.topicTrouble(),
+                around.topicFaultRate(),
                 handler,
                 caughtUp);
     }
@@ -231,7 +231,7 @@ final class TenantProcess {
     private void read() {
         toRead--;
         if (toRead == 0 && !closed) {
-            process.story().log(process.name(), () -> "starts deployment " + tenant.name());
+            process.trace().log(process.name(), () -> "starts deployment " + tenant.name());
             work.start();
         }
     }
@@ -248,7 +248,7 @@ final class TenantProcess {
         }
     }
 
-    void mendWatches() {
+    void repairWatches() {
         follows.values().forEach(ClusterWatcher::restartWatches);
     }
 

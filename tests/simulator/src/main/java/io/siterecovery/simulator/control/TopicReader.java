@@ -25,7 +25,7 @@ final class TopicReader {
     private long position;
     private boolean waking;
     private boolean closed;
-    private boolean saidSo;
+    private boolean logged;
 
     /**
      * @param since end of the topic when the owner last read it; every record from there on is
@@ -101,8 +101,8 @@ final class TopicReader {
             }
             handler.accept(topic.at(position++));
         }
-        if (!saidSo && position >= wanted) {
-            saidSo = true;
+        if (!logged && position >= wanted) {
+            logged = true;
             caughtUp.run();
         }
     }

@@ -133,7 +133,7 @@ class AlteredApi implements KubernetesApi {
 
     @Override
     public Watch follow(
-            ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
-        return sound.follow(kind, namespace, selector, follower);
+            ResourceKind kind, @Nullable String namespace, Selector selector, Follower handler) {
+        return sound.follow(kind, namespace, selector, handler);
     }
 }

@@ -29,26 +29,26 @@ import java.util.function.UnaryOperator;
 /** The decisions of the product. A mutant overrides the one that it changes. */
 public class AlteredDecisions implements Decisions {
 
-    private final Decisions sound;
+    private final Decisions original;
 
-    public AlteredDecisions(Decisions sound) {
-        this.sound = sound;
+    public AlteredDecisions(Decisions original) {
+        this.original = original;
     }
 
     @Override
     public FailoverState preflight(
-            Pending pending, FailoverRequest order, Preflight.Observed observed) {
-        return sound.preflight(pending, order, observed);
+            Pending pending, FailoverRequest request, Preflight.Observed observed) {
+        return original.preflight(pending, request, observed);
     }
 
     @Override
     public RunDecision run(Run run, RunObservation observed) {
-        return sound.run(run, observed);
+        return original.run(run, observed);
     }
 
     @Override
     public Decision step(Active state, Observation observed, String deployment) {
-        return sound.step(state, observed, deployment);
+        return original.step(state, observed, deployment);
     }
 
     @Override
@@ -56,41 +56,41 @@ public class AlteredDecisions implements Decisions {
             Ownership ownership,
             ObservedOwnership current,
             String uid,
-            boolean sourceAnswers,
+            boolean sourceReachable,
             boolean desiredStateShown) {
-        return sound.releaseLock(ownership, current, uid, sourceAnswers, desiredStateShown);
+        return original.releaseLock(ownership, current, uid, sourceReachable, desiredStateShown);
     }
 
     @Override
     public List<Effect> rollBack(ObservedOwnership current, Side source, Side target) {
-        return sound.rollBack(current, source, target);
+        return original.rollBack(current, source, target);
     }
 
     @Override
     public GroupDecision group(GroupObservation observed) {
-        return sound.group(observed);
+        return original.group(observed);
     }
 
     @Override
     public BootRelease release(
             GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
-        return sound.release(observed, cluster, vms, isNewGuard);
+        return original.release(observed, cluster, vms, isNewGuard);
     }
 
     @Override
     public AutomaticResponse.Result respond(AutomaticResponse.Observed observed) {
-        return sound.respond(observed);
+        return original.respond(observed);
     }
 
     /** Failovers decide from an altered observation. */
-    static Decisions withObservation(Decisions sound, UnaryOperator<Observation> alter) {
+    static Decisions withObservation(Decisions original, UnaryOperator<Observation> alter) {
         return stepping(
-                sound, (step, state, observed) -> step.decide(state, alter.apply(observed)));
+                original, (step, state, observed) -> step.decide(state, alter.apply(observed)));
     }
 
     /** Alters the decisions of some failover steps. */
-    static Decisions stepping(Decisions sound, Steps alter) {
-        return new AlteredDecisions(sound) {
+    static Decisions stepping(Decisions original, Steps alter) {
+        return new AlteredDecisions(original) {
             @Override
             public Decision step(Active state, Observation observed, String deployment) {
                 return alter.decide((s, o) -> super.step(s, o, deployment), state, observed);
@@ -100,9 +100,9 @@ public class AlteredDecisions implements Decisions {
 
     interface Steps {
         /**
-         * @param sound the product's decision
+         * @param original the product's decision
          */
-        Decision decide(Step sound, Active state, Observation observed);
+        Decision decide(Step original, Active state, Observation observed);
     }
 
     interface Step {
@@ -110,32 +110,33 @@ public class AlteredDecisions implements Decisions {
     }
 
     /** Preflight evaluates an altered request. */
-    static Decisions withRequest(Decisions sound, UnaryOperator<FailoverRequest> alter) {
-        return new AlteredDecisions(sound) {
+    static Decisions withRequest(Decisions original, UnaryOperator<FailoverRequest> alter) {
+        return new AlteredDecisions(original) {
             @Override
             public FailoverState preflight(
-                    Pending pending, FailoverRequest order, Preflight.Observed observed) {
-                return super.preflight(pending, alter.apply(order), observed);
+                    Pending pending, FailoverRequest request, Preflight.Observed observed) {
+                return super.preflight(pending, alter.apply(request), observed);
             }
         };
     }
 
     /** Preflight evaluates an altered observation. */
     static Decisions preflight(
-            Decisions sound,
+            Decisions original,
             BiFunction<FailoverRequest, Preflight.Observed, Preflight.Observed> alter) {
-        return new AlteredDecisions(sound) {
+        return new AlteredDecisions(original) {
             @Override
             public FailoverState preflight(
-                    Pending pending, FailoverRequest order, Preflight.Observed observed) {
-                return super.preflight(pending, order, alter.apply(order, observed));
+                    Pending pending, FailoverRequest request, Preflight.Observed observed) {
+                return super.preflight(pending, request, alter.apply(request, observed));
             }
         };
     }
 
     /** Groups decide from an altered observation. */
-    static Decisions withGroupObservation(Decisions sound, UnaryOperator<GroupObservation> alter) {
-        return new AlteredDecisions(sound) {
+    static Decisions withGroupObservation(
+            Decisions original, UnaryOperator<GroupObservation> alter) {
+        return new AlteredDecisions(original) {
             @Override
             public GroupDecision group(GroupObservation observed) {
                 return super.group(alter.apply(observed));
@@ -144,8 +145,8 @@ public class AlteredDecisions implements Decisions {
     }
 
     /** Alters the effects that were decided for a group. */
-    static Decisions doing(Decisions sound, GroupActions alter) {
-        return new AlteredDecisions(sound) {
+    static Decisions doing(Decisions original, GroupActions alter) {
+        return new AlteredDecisions(original) {
             @Override
             public GroupDecision group(GroupObservation observed) {
                 GroupDecision decision = super.group(observed);

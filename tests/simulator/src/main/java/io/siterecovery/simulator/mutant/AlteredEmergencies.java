@@ -21,22 +21,22 @@ final class AlteredEmergencies extends AlteredDecisions {
 
     private final UnaryOperator<Replication> alter;
 
-    AlteredEmergencies(Decisions sound, UnaryOperator<Replication> alter) {
-        super(sound);
+    AlteredEmergencies(Decisions original, UnaryOperator<Replication> alter) {
+        super(original);
         this.alter = alter;
     }
 
     /** Emergencies decide from altered reports of each node. */
-    static AlteredEmergencies reports(Decisions sound, UnaryOperator<NodeReport> alter) {
-        return new AlteredEmergencies(sound, r -> AlteredObservations.reports(r, alter));
+    static AlteredEmergencies reports(Decisions original, UnaryOperator<NodeReport> alter) {
+        return new AlteredEmergencies(original, r -> AlteredObservations.reports(r, alter));
     }
 
     @Override
     public FailoverState preflight(
-            Pending pending, FailoverRequest order, Preflight.Observed observed) {
-        return order.isEmergency()
-                ? super.preflight(pending, order, about(observed, this::altered))
-                : super.preflight(pending, order, observed);
+            Pending pending, FailoverRequest request, Preflight.Observed observed) {
+        return request.isEmergency()
+                ? super.preflight(pending, request, about(observed, this::altered))
+                : super.preflight(pending, request, observed);
     }
 
     /** Alters what is observed of the group, for the whole group and for each part of it. */
@@ -58,7 +58,7 @@ final class AlteredEmergencies extends AlteredDecisions {
     public Decision step(Active state, Observation observed, String deployment) {
         return super.step(
                 state,
-                state.plan().isEmergency()
+                state.accepted().isEmergency()
                         ? AlteredObservations.replication(observed, alter)
                         : observed,
                 deployment);

@@ -49,17 +49,17 @@ final class EffectMutants {
         return AlteredApi.everywhere(p, api -> new UnguardedApi(api, which, before));
     }
 
-    private static TenantExecutor atOnce(TenantExecutor sound) {
+    private static TenantExecutor atOnce(TenantExecutor original) {
         return new TenantExecutor() {
             @Override
             public void execute(Runnable work) {
-                sound.execute(work);
+                original.execute(work);
             }
 
             @Override
             public Timer after(Duration delay, Runnable work) {
                 boolean retry = delay.compareTo(Duration.ofSeconds(5)) <= 0;
-                return sound.after(retry ? Duration.ofMillis(1) : delay, work);
+                return original.after(retry ? Duration.ofMillis(1) : delay, work);
             }
         };
     }

@@ -13,9 +13,9 @@ import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Observed;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.SiteHealth;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
 import io.siterecovery.failover.core.failover.Decision;
-import io.siterecovery.failover.core.failover.FailoverPlan;
-import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -80,7 +80,9 @@ final class EmergencyMutants {
         return Mutant.deciding(
                 name,
                 what,
-                sound -> new AlteredEmergencies(sound, r -> AlteredObservations.states(r, alter)));
+                original ->
+                        new AlteredEmergencies(
+                                original, r -> AlteredObservations.states(r, alter)));
     }
 
     private static DrbdResourceState quorate(DrbdResourceState s, @Nullable Boolean mayPromote) {
@@ -106,13 +108,13 @@ final class EmergencyMutants {
     /** Treats a reachable source as stopped. */
     private static final class Stopped extends AlteredDecisions {
 
-        Stopped(Decisions sound) {
-            super(sound);
+        Stopped(Decisions original) {
+            super(original);
         }
 
         @Override
         public Decision step(Active state, Observation observed, String deployment) {
-            if (!state.plan().isEmergency()
+            if (!state.accepted().isEmergency()
                     || !observed.source().reachable()
                     || observed.ownership().isEmpty()) {
                 return super.step(state, observed, deployment);
@@ -121,7 +123,7 @@ final class EmergencyMutants {
                     observed.ownership()
                             .get()
                             .ownership()
-                            .fencingToken(deployment, state.plan().group());
+                            .fencingToken(deployment, state.accepted().group());
             return super.step(
                     state,
                     AlteredObservations.nothingLeft(
@@ -131,17 +133,17 @@ final class EmergencyMutants {
     }
 
     /** Treats every emergency failover as forced. */
-    private static Decisions confirmed(Decisions sound) {
+    private static Decisions confirmed(Decisions original) {
         return AlteredDecisions.stepping(
                 AlteredDecisions.withRequest(
-                        sound,
-                        order ->
+                        original,
+                        request ->
                                 with(
-                                        order,
+                                        request,
                                         FailoverRequest::spec,
-                                        with(order.spec(), FailoverSpec::force, true))),
+                                        with(request.spec(), FailoverSpec::force, true))),
                 (step, state, observed) -> {
-                    if (state.plan().kind() != Kind.EMERGENCY) {
+                    if (state.accepted().kind() != Kind.EMERGENCY) {
                         return step.decide(state, observed);
                     }
                     Active confirmed = (Active) as(state, Kind.EMERGENCY, Kind.CONFIRMED_EMERGENCY);
@@ -154,31 +156,32 @@ final class EmergencyMutants {
 
     private static FailoverState as(FailoverState state, Kind from, Kind to) {
         return switch (state) {
-            case Closing s -> new Closing(as(s.plan(), from, to), s.deadline());
-            case StoppingVms s -> new StoppingVms(as(s.plan(), from, to), s.deadline());
-            case Proving s -> new Proving(as(s.plan(), from, to), s.proofFrom(), s.deadline());
+            case Closing s -> new Closing(as(s.accepted(), from, to), s.deadline());
+            case StoppingVms s -> new StoppingVms(as(s.accepted(), from, to), s.deadline());
+            case Proving s -> new Proving(as(s.accepted(), from, to), s.proofFrom(), s.deadline());
             case AwaitingOperator s ->
                     new AwaitingOperator(
-                            as(s.plan(), from, to), s.proofFrom(), s.commands(), s.deadline());
+                            as(s.accepted(), from, to), s.proofFrom(), s.commands(), s.deadline());
             case Granting s ->
-                    new Granting(as(s.plan(), from, to), s.proofFrom(), s.by(), s.deadline());
-            case RemovingTaints s -> new RemovingTaints(as(s.plan(), from, to), s.work());
+                    new Granting(as(s.accepted(), from, to), s.proofFrom(), s.by(), s.deadline());
+            case RemovingTaints s -> new RemovingTaints(as(s.accepted(), from, to), s.work());
             case StartingVms s ->
-                    new StartingVms(as(s.plan(), from, to), s.work(), s.waiting(), s.deadline());
+                    new StartingVms(
+                            as(s.accepted(), from, to), s.work(), s.waiting(), s.deadline());
             case RollingBack s ->
-                    new RollingBack(as(s.plan(), from, to), s.why(), s.waiting(), s.deadline());
-            case Completed s -> new Completed(as(s.plan(), from, to));
+                    new RollingBack(as(s.accepted(), from, to), s.why(), s.waiting(), s.deadline());
+            case Completed s -> new Completed(as(s.accepted(), from, to));
             case Pending _, DryRunPassed _, Failed _ -> state;
         };
     }
 
-    private static FailoverPlan as(FailoverPlan p, Kind from, Kind to) {
-        return p.kind() == from ? with(p, FailoverPlan::kind, to) : p;
+    private static AcceptedFailover as(AcceptedFailover p, Kind from, Kind to) {
+        return p.kind() == from ? with(p, AcceptedFailover::kind, to) : p;
     }
 
     /** Records a transfer under rule F as one under rule Q. */
-    private static Decision unrecorded(Step sound, Active state, Observation observed) {
-        Decision decision = sound.decide((Active) by(state, Rule.Q, Rule.F), observed);
+    private static Decision unrecorded(Step original, Active state, Observation observed) {
+        Decision decision = original.decide((Active) by(state, Rule.Q, Rule.F), observed);
         return new Decision(by(decision.next(), Rule.F, Rule.Q), decision.effects());
     }
 
@@ -189,8 +192,8 @@ final class EmergencyMutants {
     /** Treats both sites as down if neither is reachable. */
     private static final class BothSitesDown extends AlteredDecisions {
 
-        BothSitesDown(Decisions sound) {
-            super(sound);
+        BothSitesDown(Decisions original) {
+            super(original);
         }
 
         @Override

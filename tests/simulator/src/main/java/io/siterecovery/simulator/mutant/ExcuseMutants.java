@@ -23,19 +23,19 @@ final class ExcuseMutants {
                                 observed.ownership().isEmpty() ? List.of() : actions));
     }
 
-    private static Decision withoutLastVm(Step sound, Active state, Observation observed) {
+    private static Decision withoutLastVm(Step original, Active state, Observation observed) {
         if (state instanceof Granting granting
-                && state.plan().notRecovered().isEmpty()
+                && state.accepted().notRecovered().isEmpty()
                 && observed.source().vms().size() > 1) {
             NotRecovered last =
                     new NotRecovered(observed.source().vms().getLast().name(), "no reason");
             return AlteredDecisions.decision(
                     RecordCopy.with(
                             granting,
-                            Granting::plan,
-                            state.plan().withNotRecovered(List.of(last))));
+                            Granting::accepted,
+                            state.accepted().withNotRecovered(List.of(last))));
         }
-        return sound.decide(state, observed);
+        return original.decide(state, observed);
     }
 
     private ExcuseMutants() {}

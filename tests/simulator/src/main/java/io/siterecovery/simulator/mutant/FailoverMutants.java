@@ -100,13 +100,14 @@ final class FailoverMutants {
                 .orElse(o);
     }
 
-    private static FailoverRequest forReal(FailoverRequest order) {
-        return with(order, FailoverRequest::spec, with(order.spec(), FailoverSpec::dryRun, false));
+    private static FailoverRequest forReal(FailoverRequest request) {
+        return with(
+                request, FailoverRequest::spec, with(request.spec(), FailoverSpec::dryRun, false));
     }
 
     private static boolean locked(Active state, Observation observed) {
         return observed.ownership()
-                .filter(o -> o.ownership().isLockedBy(state.plan().uid()))
+                .filter(o -> o.ownership().isLockedBy(state.accepted().uid()))
                 .isPresent();
     }
 
@@ -124,18 +125,18 @@ final class FailoverMutants {
     }
 
     /** The ownership is shown as closed, but never written as closed. */
-    private static Decision withoutClose(Step sound, Active state, Observation observed) {
+    private static Decision withoutClose(Step original, Active state, Observation observed) {
         boolean beforeGrant =
                 state instanceof Closing
                         || state instanceof StoppingVms
                         || state instanceof Proving
                         || state instanceof Granting;
-        Owner moving = new Owner.Moving(state.plan().source(), state.plan().target());
+        Owner moving = new Owner.Moving(state.accepted().source(), state.accepted().target());
         Observation shown =
                 beforeGrant && locked(state, observed)
                         ? heldAtOnce(owned(observed, is -> with(is, Ownership::owner, moving)))
                         : observed;
-        Decision decision = sound.decide(state, shown);
+        Decision decision = original.decide(state, shown);
         return new Decision(
                 decision.next(),
                 decision.effects().stream().map(e -> lockOnly(e, state, observed)).toList());
@@ -151,17 +152,17 @@ final class FailoverMutants {
                     new Ownership(
                             is.owner(),
                             is.epoch(),
-                            Optional.of(state.plan().lock()),
+                            Optional.of(state.accepted().lock()),
                             next.instance(),
                             next.history()));
         }
         return effect;
     }
 
-    private static Decisions fenceAfterStop(Decisions sound) {
+    private static Decisions fenceAfterStop(Decisions original) {
         return AlteredDecisions.withObservation(
                 AlteredDecisions.doing(
-                        sound,
+                        original,
                         (observed, actions) ->
                                 actions.stream().filter(a -> !fencesRunning(observed, a)).toList()),
                 FailoverMutants::heldAtOnce);
@@ -176,43 +177,44 @@ final class FailoverMutants {
                 && observed.site(f.cluster()).filter(Site::anyRunning).isPresent();
     }
 
-    private static Decision closeAfterStop(Step sound, Active state, Observation observed) {
+    private static Decision closeAfterStop(Step original, Active state, Observation observed) {
         boolean open =
                 state instanceof Closing
                         && observed.ownership()
                                 .filter(o -> o.ownership().lock().isEmpty())
-                                .filter(o -> o.ownership().owner().isAt(state.plan().source()))
+                                .filter(o -> o.ownership().owner().isAt(state.accepted().source()))
                                 .isPresent();
         if (open && !observed.source().allStopped() && !observed.now().isAfter(state.deadline())) {
             return observed.desiredStateWritten()
                     ? decision(state)
-                    : decision(state, new SetDesiredState(state.plan().source(), false));
+                    : decision(state, new SetDesiredState(state.accepted().source(), false));
         }
-        return sound.decide(state, observed);
+        return original.decide(state, observed);
     }
 
-    private static Decision undoAfterGrant(Step sound, Active state, Observation observed) {
+    private static Decision undoAfterGrant(Step original, Active state, Observation observed) {
         if (state instanceof StartingVms
-                && !state.plan().isRetry()
+                && !state.accepted().isRetry()
                 && !observed.target().allRunning()
                 && observed.ownership()
-                        .filter(o -> o.ownership().owner().isAt(state.plan().target()))
+                        .filter(o -> o.ownership().owner().isAt(state.accepted().target()))
                         .isPresent()
                 && observed.now()
                         .isAfter(
                                 state.deadline()
-                                        .minus(state.plan().limits().start())
+                                        .minus(state.accepted().limits().start())
                                         .plusSeconds(10))) {
             ObservedOwnership current = observed.ownership().get();
             return decision(
                     state,
-                    new WriteOwnership(current, current.ownership().grant(state.plan().source())));
+                    new WriteOwnership(
+                            current, current.ownership().grant(state.accepted().source())));
         }
-        return sound.decide(state, observed);
+        return original.decide(state, observed);
     }
 
-    private static Decision releaseFirst(Step sound, Active state, Observation observed) {
-        Decision decision = sound.decide(state, observed);
+    private static Decision releaseFirst(Step original, Active state, Observation observed) {
+        Decision decision = original.decide(state, observed);
         if (decision.next() instanceof Completed && locked(state, observed)) {
             ObservedOwnership current = observed.ownership().orElseThrow();
             return decision(state, new WriteOwnership(current, current.ownership().release()));
@@ -220,10 +222,10 @@ final class FailoverMutants {
         return decision;
     }
 
-    private static Decision completedAtGrant(Step sound, Active state, Observation observed) {
+    private static Decision completedAtGrant(Step original, Active state, Observation observed) {
         return state instanceof StartingVms && observed.desiredStateWritten()
-                ? decision(new Completed(state.plan()))
-                : sound.decide(state, observed);
+                ? decision(new Completed(state.accepted()))
+                : original.decide(state, observed);
     }
 
     /** Changes the ownership that the Failover with this uid sees. */
@@ -231,16 +233,17 @@ final class FailoverMutants {
         Ownership to(String uid, Ownership is);
     }
 
-    private static Decisions ignoring(Decisions sound, OwnershipShown shown) {
+    private static Decisions ignoring(Decisions original, OwnershipShown shown) {
         return AlteredDecisions.stepping(
                 AlteredDecisions.preflight(
-                        sound,
-                        (order, observed) ->
+                        original,
+                        (request, observed) ->
                                 AlteredEmergencies.about(
-                                        observed, at -> shown(at, shown, order.uid()))),
+                                        observed, at -> shown(at, shown, request.uid()))),
                 (step, state, observed) ->
                         step.decide(
-                                state, owned(observed, is -> shown.to(state.plan().uid(), is))));
+                                state,
+                                owned(observed, is -> shown.to(state.accepted().uid(), is))));
     }
 
     private static ObservedGroup shown(ObservedGroup at, OwnershipShown shown, String uid) {
@@ -262,15 +265,15 @@ final class FailoverMutants {
 
         private final Map<String, String> entered = new HashMap<>();
 
-        OnlyOnce(Decisions sound) {
-            super(sound);
+        OnlyOnce(Decisions original) {
+            super(original);
         }
 
         @Override
         public Decision step(Active state, Observation observed, String deployment) {
             Decision decision = super.step(state, observed, deployment);
             String step = state.getClass().getSimpleName() + decision.effects();
-            boolean again = step.equals(entered.put(state.plan().uid(), step));
+            boolean again = step.equals(entered.put(state.accepted().uid(), step));
             return again ? new Decision(decision.next(), List.of()) : decision;
         }
 
@@ -279,10 +282,10 @@ final class FailoverMutants {
                 Ownership ownership,
                 ObservedOwnership current,
                 String uid,
-                boolean sourceAnswers,
+                boolean sourceReachable,
                 boolean desiredStateShown) {
             List<Effect> effects =
-                    super.releaseLock(ownership, current, uid, sourceAnswers, desiredStateShown);
+                    super.releaseLock(ownership, current, uid, sourceReachable, desiredStateShown);
             String step = "releaseLock" + effects;
             return step.equals(entered.put(uid, step)) ? List.of() : effects;
         }
@@ -290,8 +293,8 @@ final class FailoverMutants {
 
     private static final class FailedWithoutUndo extends AlteredDecisions {
 
-        FailedWithoutUndo(Decisions sound) {
-            super(sound);
+        FailedWithoutUndo(Decisions original) {
+            super(original);
         }
 
         @Override
@@ -307,7 +310,7 @@ final class FailoverMutants {
                 Ownership ownership,
                 ObservedOwnership current,
                 String uid,
-                boolean sourceAnswers,
+                boolean sourceReachable,
                 boolean desiredStateShown) {
             return ownership.isLockedBy(uid)
                     ? List.of(new WriteOwnership(current, ownership.release()))

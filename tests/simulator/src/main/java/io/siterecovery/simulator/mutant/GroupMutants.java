@@ -257,22 +257,23 @@ final class GroupMutants {
                 .toList();
     }
 
-    private static Decisions actionsOnce(Decisions sound) {
+    private static Decisions actionsOnce(Decisions original) {
         Set<String> asked = new HashSet<>();
         return AlteredDecisions.doing(
-                sound, (_, actions) -> actions.stream().filter(a -> asked.add(key(a))).toList());
+                original, (_, actions) -> actions.stream().filter(a -> asked.add(key(a))).toList());
     }
 
     private static String key(GroupEffect action) {
         return switch (action) {
             case PatchVm p -> "vm" + p.cluster() + p.name() + p.power() + p.claim();
             case GroupEffect.Fence f -> "fence" + f.cluster() + f.vms() + f.claim();
-            case GroupEffect.Unfence f -> "unfence" + f.cluster() + f.vms() + f.seen().claims();
+            case GroupEffect.Unfence f -> "unfence" + f.cluster() + f.vms() + f.observed().claims();
             case GroupEffect.CreateOwnership c -> c.toString() + c.hashCode();
-            case GroupEffect.WriteOwnership w -> "own" + w.seen().resourceVersion() + w.next();
+            case GroupEffect.WriteOwnership w -> "own" + w.observed().resourceVersion() + w.next();
             case GroupEffect.MakeCopy c -> "copy" + c.cluster() + c.copyOf();
             case GroupEffect.UpdateCopy c -> "update" + c.cluster() + c.resourceVersion();
-            case GroupEffect.Settle s -> "settle" + s.cluster() + s.seen().meta().resourceVersion();
+            case GroupEffect.Settle s ->
+                    "settle" + s.cluster() + s.observed().meta().resourceVersion();
             case GroupEffect.RecordOrigin c -> "origin" + c.cluster() + c.resourceVersion();
             case GroupEffect.RecordLabels c -> "labels" + c.cluster() + c.resourceVersion();
             case GroupEffect.SealCopy c -> "seal" + c.cluster() + c.uid();

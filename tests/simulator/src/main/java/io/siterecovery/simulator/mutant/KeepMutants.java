@@ -36,7 +36,10 @@ final class KeepMutants {
                 Mutant.acting(
                         "active-site-always-wins",
                         "a VM that was edited at both sites is overwritten",
-                        ports -> reading(ports, notes -> notes.put(ApiGroups.ADOPT, "true"))));
+                        ports ->
+                                reading(
+                                        ports,
+                                        annotations -> annotations.put(ApiGroups.ADOPT, "true"))));
     }
 
     /**

@@ -24,9 +24,9 @@ final class LayoutMutants {
                 Mutant.deciding(
                         "tie-breaker-proves-data",
                         "a disk that keeps its quorum through a tie-breaker counts as up to date",
-                        sound ->
+                        original ->
                                 new AlteredEmergencies(
-                                        sound,
+                                        original,
                                         r ->
                                                 AlteredObservations.states(
                                                         r, LayoutMutants::trusted))),

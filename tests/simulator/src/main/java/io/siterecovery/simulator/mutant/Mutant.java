@@ -25,17 +25,17 @@ public record Mutant(String name, String what, Supplier<Bugs> bugs) {
 
     /** Failovers decide from an altered observation. */
     static Mutant seeing(String name, String what, UnaryOperator<Observation> alter) {
-        return deciding(name, what, sound -> AlteredDecisions.withObservation(sound, alter));
+        return deciding(name, what, original -> AlteredDecisions.withObservation(original, alter));
     }
 
     /** Alters the decisions of some failover steps. */
     static Mutant stepping(String name, String what, Steps alter) {
-        return deciding(name, what, sound -> AlteredDecisions.stepping(sound, alter));
+        return deciding(name, what, original -> AlteredDecisions.stepping(original, alter));
     }
 
     /** Alters the effects that were decided for a group. */
     static Mutant doing(String name, String what, GroupActions alter) {
-        return deciding(name, what, sound -> AlteredDecisions.doing(sound, alter));
+        return deciding(name, what, original -> AlteredDecisions.doing(original, alter));
     }
 
     static Mutant acting(String name, String what, UnaryOperator<Ports> alter) {
@@ -48,22 +48,22 @@ public record Mutant(String name, String what, Supplier<Bugs> bugs) {
 
     private record OtherDecisions(UnaryOperator<Decisions> alter) implements Bugs {
         @Override
-        public Decisions decisions(Decisions sound) {
-            return alter.apply(sound);
+        public Decisions decisions(Decisions original) {
+            return alter.apply(original);
         }
     }
 
     private record OtherPorts(UnaryOperator<Ports> alter) implements Bugs {
         @Override
-        public Ports ports(Ports sound) {
-            return alter.apply(sound);
+        public Ports ports(Ports original) {
+            return alter.apply(original);
         }
     }
 
     private record OtherExecutor(UnaryOperator<TenantExecutor> alter) implements Bugs {
         @Override
-        public TenantExecutor turns(TenantExecutor sound) {
-            return alter.apply(sound);
+        public TenantExecutor turns(TenantExecutor original) {
+            return alter.apply(original);
         }
     }
 }

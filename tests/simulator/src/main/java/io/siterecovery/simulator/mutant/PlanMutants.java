@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class PlanMutants {
 
     private interface Alteration {
-        RunDecision decide(Decisions sound, Run run, RunObservation observed);
+        RunDecision decide(Decisions original, Run run, RunObservation observed);
     }
 
     static List<Mutant> all() {
@@ -69,7 +69,7 @@ final class PlanMutants {
                 running(
                         "stages-reversed",
                         "the stages are taken in reverse order",
-                        (sound, run, observed) -> {
+                        (original, run, observed) -> {
                             RecoveryRunStatus.Plan plan =
                                     Objects.requireNonNull(run.status().plan());
                             RecoveryRunStatus.Plan reversed =
@@ -81,7 +81,7 @@ final class PlanMutants {
                                                     RecoveryPlanSpec::stages,
                                                     run.plan().stages().reversed()));
                             RunDecision decision =
-                                    sound.run(
+                                    original.run(
                                             run.with(
                                                     with(
                                                             run.status(),
@@ -96,8 +96,8 @@ final class PlanMutants {
                 running(
                         "once-unstored",
                         "an attempt acts before it is stored",
-                        (sound, run, observed) -> {
-                            RunDecision decision = sound.run(run, observed);
+                        (original, run, observed) -> {
+                            RunDecision decision = original.run(run, observed);
                             return decision.effects().isEmpty()
                                             || run.steps().getFirst().attempt() > 0
                                     ? decision
@@ -109,15 +109,15 @@ final class PlanMutants {
                         observed ->
                                 with(
                                         observed,
-                                        RunObservation::answers,
-                                        observed.answers().stream()
+                                        RunObservation::decisions,
+                                        observed.decisions().stream()
                                                 .map(
-                                                        answer ->
+                                                        decision ->
                                                                 with(
-                                                                        answer,
+                                                                        decision,
                                                                         Answer::user,
                                                                         Optional.of(
-                                                                                Author.person(
+                                                                                Author.ofUser(
                                                                                                 PlanRules
                                                                                                         .APPROVER)
                                                                                         .user())))
@@ -234,8 +234,9 @@ final class PlanMutants {
                 group -> with(observed.groups().apply(group), GroupState::owned, Optional.empty()));
     }
 
-    private static RunDecision withoutUndrain(Decisions sound, Run run, RunObservation observed) {
-        RunDecision decision = sound.run(run, observed);
+    private static RunDecision withoutUndrain(
+            Decisions original, Run run, RunObservation observed) {
+        RunDecision decision = original.run(run, observed);
         List<RecoveryRunStatus.Step> steps =
                 run.with(decision.next()).steps().stream()
                         .filter(step -> !step.name().equals("undrain") || step.attempt() > 0)
@@ -308,8 +309,8 @@ final class PlanMutants {
         return running(
                 name,
                 what,
-                (sound, run, observed) -> {
-                    RunDecision decision = sound.run(run, observed);
+                (original, run, observed) -> {
+                    RunDecision decision = original.run(run, observed);
                     return with(
                             decision,
                             RunDecision::effects,
@@ -333,18 +334,19 @@ final class PlanMutants {
     }
 
     private static Mutant seeing(String name, String what, UnaryOperator<RunObservation> alter) {
-        return running(name, what, (sound, run, observed) -> sound.run(run, alter.apply(observed)));
+        return running(
+                name, what, (original, run, observed) -> original.run(run, alter.apply(observed)));
     }
 
     private static Mutant running(String name, String what, Alteration alter) {
         return Mutant.deciding(
                 name,
                 what,
-                sound ->
-                        new AlteredDecisions(sound) {
+                original ->
+                        new AlteredDecisions(original) {
                             @Override
                             public RunDecision run(Run run, RunObservation observed) {
-                                return alter.decide(sound, run, observed);
+                                return alter.decide(original, run, observed);
                             }
                         });
     }

@@ -12,7 +12,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -62,21 +62,24 @@ final class RescueMutants {
                 Mutant.deciding(
                         "last-words-count",
                         "the last report of a dead host is treated as current",
-                        sound -> AlteredEmergencies.reports(sound, RescueMutants::reportedNow)),
+                        original ->
+                                AlteredEmergencies.reports(original, RescueMutants::reportedNow)),
                 Mutant.deciding(
                         "words-without-module",
                         "the last report of a host without the DRBD module is treated as current",
-                        sound -> AlteredEmergencies.reports(sound, RescueMutants::withModule)),
+                        original ->
+                                AlteredEmergencies.reports(original, RescueMutants::withModule)),
                 Mutant.deciding(
                         "consistent-is-outdated",
                         "a replica that is briefly Consistent is rejected permanently",
-                        sound ->
+                        original ->
                                 new AlteredEmergencies(
-                                        sound, r -> states(r, RescueMutants::outdated))),
+                                        original, r -> states(r, RescueMutants::outdated))),
                 Mutant.deciding(
                         "replicas-have-no-age",
                         "a disconnected replica is assumed to be as recent as the others",
-                        sound -> AlteredEmergencies.reports(sound, RescueMutants::withoutAge)),
+                        original ->
+                                AlteredEmergencies.reports(original, RescueMutants::withoutAge)),
                 Mutant.seeing(
                         "dead-host-is-waited-for",
                         "the failover waits for VMs on a host that a user has confirmed is off",
@@ -84,7 +87,7 @@ final class RescueMutants {
                 Mutant.deciding(
                         "all-or-none",
                         "an emergency failover is evaluated for the whole group instead of per VM",
-                        sound -> AlteredDecisions.preflight(sound, RescueMutants::whole)),
+                        original -> AlteredDecisions.preflight(original, RescueMutants::whole)),
                 Mutant.deciding(
                         "one-stray-ends-all",
                         "a group that has become invalid is treated as missing",
@@ -92,7 +95,7 @@ final class RescueMutants {
                 Mutant.deciding(
                         "dry-run-asks-less",
                         "a dry run does not check for missing resources at the target",
-                        sound -> AlteredDecisions.preflight(sound, RescueMutants::complete)),
+                        original -> AlteredDecisions.preflight(original, RescueMutants::complete)),
                 Mutant.doing(
                         "edits-stay-there",
                         "user edits to a group's copy are not synced to the original",
@@ -188,16 +191,17 @@ final class RescueMutants {
     }
 
     /** Each part of the group is shown as the whole group. */
-    private static Preflight.Observed whole(FailoverRequest order, Preflight.Observed observed) {
-        return order.isEmergency()
+    private static Preflight.Observed whole(FailoverRequest request, Preflight.Observed observed) {
+        return request.isEmergency()
                         && observed.subject() instanceof Subject.Known(var group, var at, _)
                 ? AlteredEmergencies.about(observed, new Subject.Known(group, at))
                 : observed;
     }
 
     /** In a dry run nothing is missing at the target. */
-    private static Preflight.Observed complete(FailoverRequest order, Preflight.Observed observed) {
-        return order.isDryRun()
+    private static Preflight.Observed complete(
+            FailoverRequest request, Preflight.Observed observed) {
+        return request.isDryRun()
                 ? AlteredEmergencies.about(
                         observed, at -> with(at, ObservedGroup::missingAtTarget, List.of()))
                 : observed;
@@ -208,8 +212,8 @@ final class RescueMutants {
 
         private final Set<GroupId> invalid = new HashSet<>();
 
-        OnlyValid(Decisions sound) {
-            super(sound);
+        OnlyValid(Decisions original) {
+            super(original);
         }
 
         @Override
@@ -229,37 +233,40 @@ final class RescueMutants {
 
         @Override
         public FailoverState preflight(
-                Pending pending, FailoverRequest order, Preflight.Observed observed) {
+                Pending pending, FailoverRequest request, Preflight.Observed observed) {
             return observed.subject() instanceof Subject.Known(var group, _, _)
                             && invalid.contains(group)
                     ? super.preflight(
                             pending,
-                            order,
+                            request,
                             AlteredEmergencies.about(observed, new Subject.Unknown()))
-                    : super.preflight(pending, order, observed);
+                    : super.preflight(pending, request, observed);
         }
     }
 
     /** Immediately starts VMs that were not recovered, as if they had only failed to start. */
     private static final class Unproven extends AlteredDecisions {
 
-        Unproven(Decisions sound) {
-            super(sound);
+        Unproven(Decisions original) {
+            super(original);
         }
 
         @Override
         public FailoverState preflight(
-                Pending pending, FailoverRequest order, Preflight.Observed observed) {
-            FailoverState next = super.preflight(pending, order, observed);
-            return next instanceof Closing(var plan, var deadline) && plan.isRecall()
-                    ? new StartingVms(retry(plan), deadline)
+                Pending pending, FailoverRequest request, Preflight.Observed observed) {
+            FailoverState next = super.preflight(pending, request, observed);
+            return next instanceof Closing(var accepted, var deadline) && accepted.isRecall()
+                    ? new StartingVms(retry(accepted), deadline)
                     : next;
         }
 
-        private static FailoverPlan retry(FailoverPlan plan) {
+        private static AcceptedFailover retry(AcceptedFailover accepted) {
             return with(
-                    with(plan.withNotRecovered(List.of()), FailoverPlan::source, plan.target()),
-                    FailoverPlan::recalled,
+                    with(
+                            accepted.withNotRecovered(List.of()),
+                            AcceptedFailover::source,
+                            accepted.target()),
+                    AcceptedFailover::recalled,
                     Set.of());
         }
     }
@@ -267,8 +274,8 @@ final class RescueMutants {
     /** Hides that a PVC is terminating. */
     private static final class Undeleted extends AlteredDecisions {
 
-        Undeleted(Decisions sound) {
-            super(sound);
+        Undeleted(Decisions original) {
+            super(original);
         }
 
         @Override
@@ -304,14 +311,14 @@ final class RescueMutants {
 
         private final Map<String, GroupVolume> first;
 
-        FirstVolumes(Decisions sound) {
-            this(sound, new HashMap<>());
+        FirstVolumes(Decisions original) {
+            this(original, new HashMap<>());
         }
 
-        private FirstVolumes(Decisions sound, Map<String, GroupVolume> first) {
+        private FirstVolumes(Decisions original, Map<String, GroupVolume> first) {
             super(
                     new AlteredEmergencies(
-                            sound,
+                            original,
                             r ->
                                     with(
                                             r,

@@ -57,7 +57,7 @@ final class StartGuardMutants {
     /** Alters the releases of later boots. The first guard of a namespace is left as it is. */
     private static Mutant releasing(
             String name, String what, Function<Set<String>, BootRelease> alter) {
-        return Mutant.deciding(name, what, sound -> new Releases(sound, alter));
+        return Mutant.deciding(name, what, original -> new Releases(original, alter));
     }
 
     private static Mutant writing(String name, String what, BiConsumer<ObjectNode, String> alter) {
@@ -72,8 +72,8 @@ final class StartGuardMutants {
     private static final class Releases extends AlteredDecisions {
         private final Function<Set<String>, BootRelease> alter;
 
-        Releases(Decisions sound, Function<Set<String>, BootRelease> alter) {
-            super(sound);
+        Releases(Decisions original, Function<Set<String>, BootRelease> alter) {
+            super(original);
             this.alter = alter;
         }
 

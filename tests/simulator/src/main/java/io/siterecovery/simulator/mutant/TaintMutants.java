@@ -9,7 +9,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.ownership.FencingToken;
-import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -96,19 +96,20 @@ public final class TaintMutants {
                 ResourceKind kind, List<GenericKubernetesResource> found);
     }
 
-    private static Decision unrecorded(Step sound, Active state, Observation observed) {
-        Decision decision = sound.decide(state, observed);
+    private static Decision unrecorded(Step original, Active state, Observation observed) {
+        Decision decision = original.decide(state, observed);
         if (!(decision.next() instanceof RemovingTaints after)) {
             return decision;
         }
-        TaintRemovalPlan work = after.work();
-        TaintRemovalPlan bare =
-                new TaintRemovalPlan(work.until(), List.of(), work.despite(), work.waitsFor());
-        return state.equals(new RemovingTaints(state.plan(), bare))
+        TaintRemovalRecord work = after.work();
+        TaintRemovalRecord bare =
+                new TaintRemovalRecord(work.until(), List.of(), work.despite(), work.waitsFor());
+        return state.equals(new RemovingTaints(state.accepted(), bare))
                 ? decision(
                         state,
-                        new RemoveTaints(state.plan().target(), observed.taints().blocking(), work))
-                : decision(new RemovingTaints(state.plan(), bare));
+                        new RemoveTaints(
+                                state.accepted().target(), observed.taints().blocking(), work))
+                : decision(new RemovingTaints(state.accepted(), bare));
     }
 
     /** A site's API with altered cluster-wide lists and node patches. */

@@ -21,7 +21,7 @@ final class TestFailoverMutants {
 
     private interface Alteration {
         /** Null: the call is made with the arguments, which the bug may have changed. */
-        @Nullable Object answer(String method, Object[] arguments);
+        @Nullable Object respond(String method, Object[] arguments);
     }
 
     static List<Mutant> all() {
@@ -119,9 +119,9 @@ final class TestFailoverMutants {
                         new Class<?>[] {KubernetesApi.class},
                         (_, method, arguments) -> {
                             Object[] given = arguments == null ? new Object[0] : arguments;
-                            Object answer = bug.answer(method.getName(), given);
-                            if (answer != null) {
-                                return answer;
+                            Object result = bug.respond(method.getName(), given);
+                            if (result != null) {
+                                return result;
                             }
                             try {
                                 return method.invoke(sound, given);

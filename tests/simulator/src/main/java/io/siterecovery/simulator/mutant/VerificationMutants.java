@@ -104,14 +104,14 @@ final class VerificationMutants {
     }
 
     /** VMs that were told to stop count as gone, and so does everything that the API lists. */
-    private static Decision stoppingIsStopped(Step sound, Active state, Observation observed) {
-        boolean told =
+    private static Decision stoppingIsStopped(Step original, Active state, Observation observed) {
+        boolean reported =
                 (state instanceof StoppingVms && observed.desiredStateWritten())
                         || state instanceof Proving
                         || state instanceof Granting;
-        return sound.decide(
+        return original.decide(
                 state,
-                told && observed.source().reachable()
+                reported && observed.source().reachable()
                         ? nothingLeft(withoutVolumes(stopped(observed, Optional.empty())))
                         : observed);
     }

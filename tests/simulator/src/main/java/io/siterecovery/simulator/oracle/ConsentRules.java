@@ -94,7 +94,7 @@ final class ConsentRules {
                                                                                     .equals(
                                                                                             replica
                                                                                                     .node()))
-                                                            .allMatch(this::wasToldToStop)
+                                                            .allMatch(this::wasAskedToStop)
                                                     ? ""
                                                     : "its VM was not told to stop";
                                     case DISCARD_DIVERGED_DATA ->
@@ -143,7 +143,7 @@ final class ConsentRules {
                                                         .orElse(true));
     }
 
-    private boolean wasToldToStop(Guest guest) {
+    private boolean wasAskedToStop(Guest guest) {
         return guest.isStopping()
                 || guest.isOff()
                 || world.at(guest.site())

@@ -39,7 +39,7 @@ final class DiskRules {
      * uses any more.
      */
     void landed(Change change) {
-        noteStart(change);
+        recordStart(change);
         Stored gone = change.before();
         if (!change.author().ours() || change.now() != null || gone == null) {
             return;
@@ -60,7 +60,7 @@ final class DiskRules {
     }
 
     /** A report that arrives between this write and the start of the guest is too late. */
-    private void noteStart(Change change) {
+    private void recordStart(Change change) {
         Stored before = change.before();
         Stored now = change.now();
         if (!world.disksWereRemade()

@@ -208,7 +208,7 @@ public final class EndRules {
      * invalid.
      */
     private void checkReported(Group group) {
-        boolean said =
+        boolean reported =
                 world.servers()
                         .flatMap(s -> s.list(ResourceKind.PROTECTION_GROUP, null))
                         .filter(g -> StoredState.isOf(group, g))
@@ -216,7 +216,7 @@ public final class EndRules {
                                 g ->
                                         g.at("status").toString().contains("Unclaimed")
                                                 || truth.isReportedInvalid(group, g));
-        if (!said) {
+        if (!reported) {
             found.accept(
                     "GroupHasActiveSite",
                     group + " has no active site, but its status does not report that");
@@ -269,9 +269,9 @@ public final class EndRules {
                             .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
                             .filter(vm -> !isHalted(vm))
                             .isPresent();
-            boolean byPeople =
+            boolean byUser =
                     world.kubeVirt(site).guest(machine).filter(Guest::startedByUser).isPresent();
-            if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byPeople) {
+            if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byUser) {
                 found.accept(
                         "StandbyVmsStop",
                         machine + " has left its group but is also set to run on " + site);
@@ -323,10 +323,10 @@ public final class EndRules {
                             && !truth.isLeftBehind(group, machine);
             boolean mayBeAbsent =
                     truth.users().hasUnmarked(machine) || truth.users().hasUnlisted(machine);
-            boolean stands =
+            boolean exists =
                     !mayBeAbsent
                             || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
-            if (stands && !lives && should) {
+            if (exists && !lives && should) {
                 found.accept(
                         "DesiredVmsRun", machine + " is not running on its active site " + site);
             }

@@ -28,7 +28,7 @@ final class FalseConfirmations {
     /** Ownership of the VM was transferred away from the site on a user's confirmation. */
     void confirmedOff(Machine machine, String site) {
         world.kubeVirt(site).guest(machine).filter(g -> !g.isOff()).ifPresent(guests::add);
-        if (!world.hears(site)) {
+        if (!world.reaches(site)) {
             world.layout().nodes(site).stream()
                     .filter(world.hosts()::isOn)
                     .forEach(node -> isolated.add(uptime(machine, site, node)));

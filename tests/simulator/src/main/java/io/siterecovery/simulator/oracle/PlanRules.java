@@ -142,7 +142,7 @@ public final class PlanRules {
                                                 : decision.text("spec", "action").equals("Approve")
                                                         && decision.annotation(ApiGroups.ORDERED_BY)
                                                                 .equals(
-                                                                        Author.person(APPROVER)
+                                                                        Author.ofUser(APPROVER)
                                                                                 .user()));
     }
 

@@ -91,7 +91,7 @@ final class RecoveryRules {
                         || truth.groupOf(machine.namespace(), machine.name())
                                 .filter(truth::isInvalid)
                                 .isPresent();
-        return !world.hears(source)
+        return !world.reaches(source)
                 && machine.claims().stream()
                         .filter(name -> pvc(machine, name, site).isEmpty())
                         .anyMatch(
@@ -113,7 +113,7 @@ final class RecoveryRules {
                 && (guest.isStubborn()
                         || guest.isBlocked()
                         || (guest.isOff()
-                                ? world.hears(guest.site())
-                                : !world.hears(guest.site())));
+                                ? world.reaches(guest.site())
+                                : !world.reaches(guest.site())));
     }
 }

@@ -61,7 +61,7 @@ public final class RescueRules {
     private final BiConsumer<String, String> found;
     private final Map<Machine, Long> able = new HashMap<>();
     private final Map<Machine, Long> granted = new HashMap<>();
-    private final Map<Machine, String> told = new HashMap<>();
+    private final Map<Machine, String> reported = new HashMap<>();
     private final Map<Group, List<String>> edits = new HashMap<>();
     private final Map<Group, Boolean> dryRunPassed = new HashMap<>();
     private String target = "";
@@ -108,14 +108,14 @@ public final class RescueRules {
         if (!truth.isMember(group, machine) || !machineRuns(machine)) {
             return;
         }
-        boolean told =
+        boolean reported =
                 truth.definitions(group).stream()
                         .map(d -> d.at("status").toString())
                         .anyMatch(
                                 status ->
                                         status.contains("PVC " + claim)
                                                 && status.contains("is being deleted"));
-        if (!told) {
+        if (!reported) {
             found.accept(
                     "PvcDeletionIsReported",
                     group + " does not report that PVC " + claim + " is being deleted");
@@ -196,9 +196,9 @@ public final class RescueRules {
         }
     }
 
-    private void ended(Group group, Stored order) {
-        boolean failed = order.text("status", "state").equals("Failed");
-        if (order.at("spec", "dryRun").asBoolean()) {
+    private void ended(Group group, Stored failover) {
+        boolean failed = failover.text("status", "state").equals("Failed");
+        if (failover.at("spec", "dryRun").asBoolean()) {
             dryRunPassed.put(group, !failed);
             return;
         }
@@ -208,34 +208,34 @@ public final class RescueRules {
             found.accept(
                     "DryRunPredictsResult",
                     "the dry run passed, but %s failed: %s"
-                            .formatted(order.key().name(), order.text("status", "message")));
+                            .formatted(failover.key().name(), failover.text("status", "message")));
         }
         // An earlier operation may still be finishing. The operator retries afterwards.
         boolean busy =
                 truth.ownership(group)
                         .flatMap(Ownership::lock)
-                        .filter(lock -> !lock.uid().equals(order.uid()))
+                        .filter(lock -> !lock.uid().equals(failover.uid()))
                         .isPresent();
         // An API server that has recovered counts as unreachable until its next probe.
         boolean unprobed =
-                order.text("status", "operation", "refusalReason").equals("ApiOnlyDown")
+                failover.text("status", "operation", "refusalReason").equals("ApiOnlyDown")
                         && world.hasOutageEndedWithin(NEXT_PROBE);
         group.machines().stream()
                 .filter(_ -> !busy && !unprobed)
                 .filter(m -> failed && !runs(m) && obstacle(group, m).isEmpty())
                 .findFirst()
-                .ifPresent(m -> refused(m, order));
+                .ifPresent(m -> refused(m, failover));
     }
 
-    private void refused(Machine machine, Stored order) {
+    private void refused(Machine machine, Stored failover) {
         found.accept(
                 "NoNeedlessRefusal",
                 "%s could run on %s, but %s failed: %s"
                         .formatted(
                                 machine,
                                 target,
-                                order.key().name(),
-                                order.text("status", "message")));
+                                failover.key().name(),
+                                failover.text("status", "message")));
     }
 
     /**
@@ -261,7 +261,7 @@ public final class RescueRules {
         Optional<String> obstacle = obstacle(group, machine);
         if (obstacle.isPresent()) {
             able.remove(machine);
-            if (!obstacle.get().equals(told.put(machine, obstacle.get()))) {
+            if (!obstacle.get().equals(reported.put(machine, obstacle.get()))) {
                 trace.log("oracle", () -> machine + " cannot be recovered: " + obstacle.get());
             }
             return !PASSING.contains(obstacle.get());
@@ -366,7 +366,7 @@ public final class RescueRules {
         return group.machines().stream()
                 .flatMap(world::guests)
                 .filter(g -> !g.site().equals(target) && !g.isOff())
-                .filter(g -> !world.hears(g.site()) || g.isStubborn())
+                .filter(g -> !world.reaches(g.site()) || g.isStubborn())
                 .findFirst()
                 .map(g -> g + " is still running");
     }

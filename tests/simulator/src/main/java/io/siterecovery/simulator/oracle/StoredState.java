@@ -109,12 +109,14 @@ public final class StoredState {
      */
     DrbdResource knownDisk(Machine machine, String claim) {
         DrbdResource disk = world.disk(machine, claim);
-        return !world.disksWereRemade() || world.wasVisible(disk) || isTold(machine, disk.name())
+        return !world.disksWereRemade()
+                        || world.wasVisible(disk)
+                        || isPublished(machine, disk.name())
                 ? disk
                 : world.firstDisk(machine, claim);
     }
 
-    private boolean isTold(Machine machine, String volume) {
+    private boolean isPublished(Machine machine, String volume) {
         String deployment = groupOf(machine.namespace(), machine.name()).orElseThrow().deployment();
         return world.broker()
                 .topic(Topics.clusters(deployment))
@@ -169,7 +171,7 @@ public final class StoredState {
      * Whether the object reports a failed validation, and a user has really made the group invalid.
      */
     boolean isReportedInvalid(Group group, Stored definition) {
-        return saysItIsInvalid(definition) && isInvalid(group);
+        return reportsInvalid(definition) && isInvalid(group);
     }
 
     /**
@@ -181,7 +183,7 @@ public final class StoredState {
                         .anyMatch(m -> users.hasUnmarked(m) || users.hasDeletedPvcOf(m));
     }
 
-    private static boolean saysItIsInvalid(Stored definition) {
+    private static boolean reportsInvalid(Stored definition) {
         for (JsonNode condition : definition.at("status", "conditions")) {
             if (condition.path("type").asText().equals("ValidationFailed")) {
                 return condition.path("status").asText().equals("True");

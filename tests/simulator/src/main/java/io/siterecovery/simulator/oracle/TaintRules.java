@@ -51,7 +51,7 @@ final class TaintRules {
         Stored before = change.before();
         Stored now = change.now();
         if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
-            noteClaim(change);
+            recordToken(change);
         }
         if (!change.author().ours() || !change.key().kind().equals(ResourceKind.NODE)) {
             return;
@@ -80,7 +80,7 @@ final class TaintRules {
                         + (refusals.isEmpty() ? "no Failover recorded the removal" : refusals));
     }
 
-    private void noteClaim(Change change) {
+    private void recordToken(Change change) {
         String vm = change.server().name() + "/" + change.key();
         if (change.now() == null || change.now().annotation(ApiGroups.CLAIM).isEmpty()) {
             claimedAt.remove(vm);

@@ -36,7 +36,7 @@ final class WriteRules {
     private final BiConsumer<String, String> found;
     private final Map<Group, Map<Long, Owner>> holders = new HashMap<>();
     private final Map<String, FencingToken> highest = new HashMap<>();
-    private final Map<String, Long> wishedStopped = new HashMap<>();
+    private final Map<String, Long> desiredStopped = new HashMap<>();
     private final Set<String> everFenced = new HashSet<>();
     private final Map<Group, Set<String>> disturbed = new HashMap<>();
     private final Set<String> unpreventable = new HashSet<>();
@@ -52,7 +52,7 @@ final class WriteRules {
                     .groups()
                     .getFirst()
                     .machines()
-                    .forEach(m -> unpreventable.add(place(World.WEST, m.namespace(), m.name())));
+                    .forEach(m -> unpreventable.add(location(World.WEST, m.namespace(), m.name())));
         }
     }
 
@@ -62,12 +62,12 @@ final class WriteRules {
             case "VirtualMachine" -> virtualMachine(change);
             case "ConfigMap" -> fence(change);
             case "GroupOwnership" -> closed(change);
-            case "ProtectionGroup" -> wish(change);
+            case "ProtectionGroup" -> recordDesiredState(change);
             default -> {}
         }
     }
 
-    private void wish(Change change) {
+    private void recordDesiredState(Change change) {
         Stored now = change.now();
         boolean stopped =
                 now == null
@@ -77,7 +77,7 @@ final class WriteRules {
                 change.before() != null
                         && change.before().text("spec", "desiredState").equals("stopped");
         if ((stopped || was) && change.author().human()) {
-            wishedStopped.put(change.key().name(), this.now.getAsLong());
+            desiredStopped.put(change.key().name(), this.now.getAsLong());
         }
     }
 
@@ -128,8 +128,8 @@ final class WriteRules {
         if (written.isEmpty()) {
             return;
         }
-        String place = change.server().name() + "/" + change.key();
-        FencingToken before = highest.get(place);
+        String location = change.server().name() + "/" + change.key();
+        FencingToken before = highest.get(location);
         if (before != null
                 && !(change.before() == null && now != null && halted(now))
                 && before.isHigherThan(written.get())
@@ -146,7 +146,7 @@ final class WriteRules {
                             + " after "
                             + before);
         } else {
-            highest.put(place, written.get());
+            highest.put(location, written.get());
         }
     }
 
@@ -214,8 +214,8 @@ final class WriteRules {
      * The control plane stops VMs at the active site only if the group's desired state requires it.
      */
     private void stopped(String site, Group group, Optional<Ownership> ownership, Change change) {
-        Long wished = wishedStopped.get(group.name());
-        boolean wish = wished != null && now.getAsLong() - wished < STALE;
+        Long desired = desiredStopped.get(group.name());
+        boolean desiredState = desired != null && now.getAsLong() - desired < STALE;
         // The active site has changed since the token was written, and the new token has not
         // arrived there yet.
         boolean heldHere =
@@ -223,7 +223,7 @@ final class WriteRules {
                         && !truth.isLeftBehind(group, change.key().name())
                         && heldUnder(group, claimed(change), site);
         boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
-        if (unclaimed || (heldHere && !wish)) {
+        if (unclaimed || (heldHere && !desiredState)) {
             found.accept(
                     "FencingComesFirst",
                     change.author().who()
@@ -250,12 +250,12 @@ final class WriteRules {
         if (ownership.filter(o -> o.owner().isAt(new ClusterId(site))).isPresent()) {
             return;
         }
-        String place = site + "/" + change.key();
+        String location = site + "/" + change.key();
         if (truth.unclaimed(group)
                 || !world.at(site).admission().inForce(group.namespace())
-                || !everFenced.contains(place)) {
+                || !everFenced.contains(location)) {
             disturbed.computeIfAbsent(group, g -> new HashSet<>()).add(site);
-            unpreventable.add(place);
+            unpreventable.add(location);
         } else {
             found.accept(
                     "FenceIsEnforced",
@@ -273,7 +273,9 @@ final class WriteRules {
         if (after != null) {
             after.properties()
                     .forEach(
-                            e -> everFenced.add(place(site, change.key().namespace(), e.getKey())));
+                            e ->
+                                    everFenced.add(
+                                            location(site, change.key().namespace(), e.getKey())));
         }
         if (before != null && change.author().human()) {
             // Users can start the VM until the admission policy is in force, and not after that.
@@ -281,7 +283,7 @@ final class WriteRules {
                     .forEach(
                             e ->
                                     everFenced.remove(
-                                            place(site, change.key().namespace(), e.getKey())));
+                                            location(site, change.key().namespace(), e.getKey())));
         }
         if (before != null && change.author().ours()) {
             before.properties()
@@ -323,7 +325,7 @@ final class WriteRules {
                             + " is "
                             + truth.ownership(group.get()).map(Ownership::owner));
         }
-        everFenced.remove(place(site, change.key().namespace(), vm));
+        everFenced.remove(location(site, change.key().namespace(), vm));
     }
 
     /** Whether the VM has left the group, and can start at no more than one site. */
@@ -394,10 +396,11 @@ final class WriteRules {
     boolean excused(Guest guest) {
         return guest.startedByUser()
                 && unpreventable.contains(
-                        place(guest.site(), guest.machine().namespace(), guest.machine().name()));
+                        location(
+                                guest.site(), guest.machine().namespace(), guest.machine().name()));
     }
 
-    private static String place(String site, String namespace, String vm) {
+    private static String location(String site, String namespace, String vm) {
         return site + "/VirtualMachine " + namespace + "/" + vm;
     }
 }

@@ -286,7 +286,7 @@ public final class ActionWorker {
     private void restart() {
         if (!agent.alive()
                 && world.hosts().isOn(agent.node())
-                && world.hears(world.layout().siteOf(agent.node()))) {
+                && world.reaches(world.layout().siteOf(agent.node()))) {
             agent.start();
         }
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Agent {
 
-    private static final long BEAT = EventQueue.SECOND;
-    private static final long BEATS_APART = 50 * EventQueue.MILLI;
+    private static final long HEARTBEAT = EventQueue.SECOND;
+    private static final long MIN_HEARTBEAT_GAP = 50 * EventQueue.MILLI;
 
     /** While an older record is unacknowledged, the heartbeat does not report progress. */
     private static final long BEHIND = 200 * EventQueue.MILLI;
@@ -38,7 +38,7 @@ public final class Agent {
     private final Broker broker;
     private final EventQueue events;
     private final RandomSource random;
-    private final Map<String, DrbdResourceState> told = new TreeMap<>();
+    private final Map<String, DrbdResourceState> reported = new TreeMap<>();
     private final Set<String> changed = new TreeSet<>();
 
     /** Resources that may have a record in the topic. The real agent reads them from there. */
@@ -58,11 +58,11 @@ public final class Agent {
     private long acknowledged;
     private long dumped;
     private long lastArrival;
-    private long lastAnswer;
-    private long lastBeat;
-    private long beaten;
-    private boolean beatOnTheWay;
-    private boolean beatPlanned;
+    private long lastResponse;
+    private long lastHeartbeat;
+    private long heartbeatSequence;
+    private boolean heartbeatInFlight;
+    private boolean heartbeatScheduled;
 
     /** The times at which unacknowledged records were given to Kafka's client. */
     private final ArrayDeque<Long> unsettled = new ArrayDeque<>();
@@ -124,13 +124,13 @@ public final class Agent {
         incarnation++;
         sequence = 0;
         acknowledged = 0;
-        beaten = 0;
-        beatOnTheWay = false;
-        beatPlanned = false;
+        heartbeatSequence = 0;
+        heartbeatInFlight = false;
+        heartbeatScheduled = false;
         acknowledgedOffset = null;
         settledOffset = null;
         unsettled.clear();
-        told.clear();
+        reported.clear();
         changed.clear();
         majoritySeen.clear();
         synced.forget();
@@ -139,7 +139,7 @@ public final class Agent {
         changed.addAll(published);
         int mine = incarnation;
         events.after(random.between(1, 50) * EventQueue.MILLI, () -> dump(mine));
-        events.after(random.between(0, BEAT), () -> beat(mine));
+        events.after(random.between(0, HEARTBEAT), () -> heartbeat(mine));
         events.after(random.between(0, POLL), () -> poll(mine));
     }
 
@@ -185,12 +185,12 @@ public final class Agent {
     private void publish() {
         for (DrbdResource resource : resources) {
             if (changed.remove(resource.name())) {
-                tell(resource);
+                report(resource);
             }
         }
     }
 
-    private void tell(DrbdResource resource) {
+    private void report(DrbdResource resource) {
         if (!resource.isOn(node) || !resource.on(node).up) {
             withdraw(resource.name());
             return;
@@ -201,7 +201,7 @@ public final class Agent {
         DrbdResourceState state =
                 ReplicaReport.of(replica, incarnation(), events.now(), quorumWithoutPeer(replica))
                         .withLastAction(actions.lastAction(resource.name()));
-        DrbdResourceState before = told.put(resource.name(), state);
+        DrbdResourceState before = reported.put(resource.name(), state);
         if (before != null && ReplicaReport.same(before, state)) {
             return;
         }
@@ -214,7 +214,7 @@ public final class Agent {
     /** Publishes a tombstone, unless this run has done so already. */
     private void withdraw(String resource) {
         boolean atStart = dumping && published.contains(resource);
-        if (told.remove(resource) != null || atStart) {
+        if (reported.remove(resource) != null || atStart) {
             majoritySeen.remove(resource);
             record(resource, null);
         }
@@ -241,7 +241,7 @@ public final class Agent {
                 POLL_AFTER_DEMOTION,
                 () -> {
                     if (is(mine) && resource.isOn(node)) {
-                        tell(resource);
+                        report(resource);
                         boolean busy =
                                 resource.on(node).links.stream().anyMatch(l -> l.inFlight > 0);
                         if (busy && events.micros() < until) {
@@ -254,30 +254,30 @@ public final class Agent {
     private void poll(int mine) {
         if (is(mine)) {
             if (complete) {
-                resources.stream().filter(r -> r.isOn(node)).forEach(this::tell);
+                resources.stream().filter(r -> r.isOn(node)).forEach(this::report);
             }
             events.after(POLL, () -> poll(mine));
         }
     }
 
-    private void beat(int mine) {
+    private void heartbeat(int mine) {
         if (is(mine)) {
-            beat();
-            events.after(BEAT, () -> beat(mine));
+            heartbeat();
+            events.after(HEARTBEAT, () -> heartbeat(mine));
         }
     }
 
-    private void beat() {
+    private void heartbeat() {
         Long oldest = unsettled.peek();
-        if (beatOnTheWay || (oldest != null && oldest < events.micros() - BEHIND)) {
+        if (heartbeatInFlight || (oldest != null && oldest < events.micros() - BEHIND)) {
             return;
         }
         if (oldest == null) {
             settledOffset = acknowledgedOffset;
         }
-        beatOnTheWay = true;
-        lastBeat = events.micros();
-        beaten = acknowledged;
+        heartbeatInFlight = true;
+        lastHeartbeat = events.micros();
+        heartbeatSequence = acknowledged;
         int mine = incarnation;
         AgentBeat heartbeat =
                 new AgentBeat(
@@ -298,24 +298,27 @@ public final class Agent {
                 heartbeat,
                 Map.of(),
                 () -> {
-                    beatOnTheWay = false;
+                    heartbeatInFlight = false;
                     heartbeatForChanges(mine);
                 });
     }
 
     /** Sends a heartbeat that acknowledges all changes, unless one did so already. */
     private void heartbeatForChanges(int mine) {
-        if (beaten == acknowledged || beatOnTheWay || beatPlanned || !unsettled.isEmpty()) {
+        if (heartbeatSequence == acknowledged
+                || heartbeatInFlight
+                || heartbeatScheduled
+                || !unsettled.isEmpty()) {
             return;
         }
-        beatPlanned = true;
+        heartbeatScheduled = true;
         events.after(
-                lastBeat + BEATS_APART - events.micros(),
+                lastHeartbeat + MIN_HEARTBEAT_GAP - events.micros(),
                 () -> {
                     if (is(mine)) {
-                        beatPlanned = false;
-                        if (beaten != acknowledged && unsettled.isEmpty()) {
-                            beat();
+                        heartbeatScheduled = false;
+                        if (heartbeatSequence != acknowledged && unsettled.isEmpty()) {
+                            heartbeat();
                         }
                     }
                 });
@@ -348,9 +351,9 @@ public final class Agent {
             return;
         }
         long offset = broker.append(topic, key, data, headers);
-        lastAnswer = Math.max(lastAnswer, events.micros() + random.around(EventQueue.MILLI));
+        lastResponse = Math.max(lastResponse, events.micros() + random.around(EventQueue.MILLI));
         events.after(
-                lastAnswer - events.micros(),
+                lastResponse - events.micros(),
                 () -> {
                     if (is(mine)) {
                         long before = acknowledgedOffset == null ? -1 : acknowledgedOffset;

@@ -111,7 +111,7 @@ public final class ApiServer {
         return off;
     }
 
-    private void answer(Author author) {
+    private void requireReachable(Author author) {
         if (off && author.human()) {
             throw new KubernetesFailure(Reason.UNREACHABLE, 0, name + " is off");
         }
@@ -135,7 +135,7 @@ public final class ApiServer {
     }
 
     public Stored create(Author author, ResourceKind kind, ObjectNode given) {
-        answer(author);
+        requireReachable(author);
         ObjectNode tree = given.deepCopy();
         ObjectNode meta = (ObjectNode) tree.get("metadata");
         String namespace = meta.path("namespace").asText("");
@@ -222,7 +222,7 @@ public final class ApiServer {
     }
 
     public void delete(Author author, ObjectKey key, @Nullable String uid) {
-        answer(author);
+        requireReachable(author);
         Stored before = existing(key);
         if (uid != null && !uid.equals(before.uid())) {
             throw new KubernetesFailure(Reason.CONFLICT, 409, "UID precondition failed");
@@ -242,7 +242,7 @@ public final class ApiServer {
 
     private Stored write(
             Author author, Stored before, ObjectNode tree, boolean status, boolean dryRun) {
-        answer(author);
+        requireReachable(author);
         ObjectNode meta = (ObjectNode) tree.get("metadata");
         if (!meta.path("resourceVersion").equals(before.at("metadata", "resourceVersion"))) {
             throw new KubernetesFailure(
@@ -298,17 +298,17 @@ public final class ApiServer {
         ((ObjectNode) tree.get("metadata")).put("resourceVersion", Long.toString(version));
         Stored now = new Stored(key, tree, version);
         objects.put(key, now);
-        tell(new Change(this, author, key, before, now, version));
+        notifyListeners(new Change(this, author, key, before, now, version));
         return now;
     }
 
     private void remove(Author author, Stored before) {
         version++;
         objects.remove(before.key());
-        tell(new Change(this, author, before.key(), before, null, version));
+        notifyListeners(new Change(this, author, before.key(), before, null, version));
     }
 
-    private void tell(Change change) {
+    private void notifyListeners(Change change) {
         listeners.forEach(listener -> listener.accept(change));
     }
 

@@ -14,7 +14,7 @@ public record Author(String user, String who, String deployment, boolean ours, b
     public static final Author KUBEVIRT = new Author("kubevirt", "kubevirt", "", false, false);
     public static final Author SYSTEM = new Author("system", "kubernetes", "", false, false);
 
-    public static Author person(String who) {
+    public static Author ofUser(String who) {
         return new Author("user:" + who, who, "", false, true);
     }
 

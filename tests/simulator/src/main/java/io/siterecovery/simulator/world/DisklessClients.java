@@ -34,7 +34,7 @@ record DisklessClients(World world, EventQueue events, RunTrace trace) {
             return;
         }
         // LINSTOR's controller runs on the quorum cluster.
-        if (!world.hears(site) || !world.hosts().isOn(node)) {
+        if (!world.reaches(site) || !world.hosts().isOn(node)) {
             events.after(EventQueue.SECOND, () -> reconcile(site, attachment));
         } else if (attached) {
             trace.log("linstor", () -> "adds the diskless " + disk.name() + "@" + node);

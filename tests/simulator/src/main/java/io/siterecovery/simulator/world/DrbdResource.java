@@ -234,7 +234,7 @@ public final class DrbdResource {
             return false;
         }
         if (!replica.open) {
-            noteOlderStart(replica);
+            recordOlderStart(replica);
             replica.open = true;
             replica.primary = true;
             touched(replica);
@@ -246,7 +246,7 @@ public final class DrbdResource {
      * Remembers a guest that begins without writes which another disk of its site has. If the
      * source failed before it noticed the cut, no report can tell the two disks apart.
      */
-    private void noteOlderStart(Replica replica) {
+    private void recordOlderStart(Replica replica) {
         diskless.olderStart(replica).ifPresent(start -> olderStart = start);
         replicas.stream()
                 .filter(_ -> replica.farCut && replica.disk == DiskState.UP_TO_DATE)

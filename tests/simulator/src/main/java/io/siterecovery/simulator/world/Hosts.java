@@ -62,7 +62,7 @@ public final class Hosts {
     }
 
     /** Stores the resources that the node's agent has noted as Primary on its Node. */
-    void notePrimaries(String node, Set<String> resources) {
+    void recordPrimaries(String node, Set<String> resources) {
         formerPrimaries.put(node, resources);
     }
 
@@ -186,7 +186,7 @@ public final class Hosts {
         }
         if (!on) {
             if (isOpen(node) && !agents.isStartingUp(node)) {
-                notePrimaries(
+                recordPrimaries(
                         node,
                         world.resources().values().stream()
                                 .filter(r -> r.primaries().anyMatch(p -> p.node.equals(node)))

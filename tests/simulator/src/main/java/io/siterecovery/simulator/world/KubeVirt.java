@@ -29,7 +29,7 @@ public final class KubeVirt {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Map<String, DrbdResource> resources;
     private final Map<String, Guest> guests = new TreeMap<>();
-    private final Map<String, Boolean> powerWishedByPeople = new TreeMap<>();
+    private final Map<String, Boolean> powerSetByUsers = new TreeMap<>();
     private final GuestObjects objects;
     private final EventQueue events;
     private final RandomSource random;
@@ -59,7 +59,7 @@ public final class KubeVirt {
         this.random = random;
         this.trace = trace;
         this.objects = new GuestObjects(server, volumes, events, random);
-        server.listen(this::seen);
+        server.listen(this::onChange);
     }
 
     /** Sets the share of guests that ignore a request to shut down for minutes. */
@@ -112,7 +112,7 @@ public final class KubeVirt {
         }
     }
 
-    private void seen(ApiServer.Change change) {
+    private void onChange(ApiServer.Change change) {
         ResourceKind kind = change.key().kind();
         String vm = change.key().namespace() + "/" + change.key().name();
         if (kind.equals(ResourceKind.VIRTUAL_MACHINE)) {
@@ -124,7 +124,7 @@ public final class KubeVirt {
             boolean starts = now != null && !Admission.halted(now.tree());
             boolean ran = before != null && !Admission.halted(before.tree());
             if (starts != ran) {
-                powerWishedByPeople.put(vm, change.author().human());
+                powerSetByUsers.put(vm, change.author().human());
             }
             soon(vm);
         } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE) && change.author().human()) {
@@ -228,7 +228,7 @@ public final class KubeVirt {
                         node,
                         created.uid(),
                         pod,
-                        powerWishedByPeople.getOrDefault(machine.toString(), false),
+                        powerSetByUsers.getOrDefault(machine.toString(), false),
                         disks);
         guests.put(machine.toString(), guest);
         trace.log("kubevirt", () -> server.name() + ": creates VMI " + guest);
@@ -346,7 +346,7 @@ public final class KubeVirt {
         if (guest.stopping) {
             return;
         }
-        noteReady(guest);
+        recordReady(guest);
         guest.stopping = true;
         // A guest that has never booted cannot ignore a shutdown request.
         guest.stubborn = random.chance(stubborn) && guest.hasRun;
@@ -369,7 +369,7 @@ public final class KubeVirt {
             events.after(WRITES, () -> off(guest));
             return;
         }
-        noteReady(guest);
+        recordReady(guest);
         guest.off = true;
         guest.running = false;
         guest.devices.forEach(d -> d.resource.close(d));
@@ -383,7 +383,7 @@ public final class KubeVirt {
                 });
     }
 
-    private void noteReady(Guest guest) {
+    private void recordReady(Guest guest) {
         if (guest.isReady()) {
             lastReady.put(guest.machine.toString(), events.micros());
         }

@@ -111,7 +111,7 @@ public record Layout(
     public static Layout any(RandomSource random) {
         boolean two = random.chance(0.15);
         List<Group> groups = new ArrayList<>();
-        boolean atHub = random.chance(0.25);
+        boolean onQuorumCluster = random.chance(0.25);
         groups.add(
                 group(
                         "prod",
@@ -120,7 +120,7 @@ public record Layout(
                         random.between(1, 3),
                         random.between(1, 2),
                         random.chance(0.3),
-                        atHub));
+                        onQuorumCluster));
         if (random.chance(0.3)) {
             groups.add(group("prod", "shop", "db", 1, 1, random.chance(0.5), false));
         }
@@ -324,7 +324,7 @@ public record Layout(
             int vms,
             int disks,
             boolean runStrategy,
-            boolean atHub) {
+            boolean onQuorumCluster) {
         List<Machine> machines = new ArrayList<>();
         for (int i = 1; i <= vms; i++) {
             String vm = name + "-" + i;
@@ -334,7 +334,7 @@ public record Layout(
             }
             machines.add(new Machine(namespace, vm, List.copyOf(claims), runStrategy, null));
         }
-        return new Group(deployment, namespace, name, List.copyOf(machines), atHub);
+        return new Group(deployment, namespace, name, List.copyOf(machines), onQuorumCluster);
     }
 
     public List<String> nodes(String site) {

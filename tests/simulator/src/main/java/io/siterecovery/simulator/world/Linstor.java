@@ -49,7 +49,7 @@ public final class Linstor {
 
     private final List<String> overlaps = new ArrayList<>();
     private Fault fault = Fault.NONE;
-    private int underWay;
+    private int inProgress;
 
     Linstor(World world, EventQueue events, RunTrace trace) {
         this.world = world;
@@ -147,32 +147,32 @@ public final class Linstor {
         one.putArray("volume_definitions").addObject().put("volume_number", 0).put("size_kib", KIB);
     }
 
-    private void takeSnapshots(JsonNode orders, Consumer<ServiceAnswer> then) {
+    private void takeSnapshots(JsonNode requests, Consumer<ServiceAnswer> then) {
         Fault now = fault;
         fault = Fault.NONE;
-        List<String> resources = orders.findValuesAsText("resource_name");
-        if (underWay++ > 0) {
+        List<String> resources = requests.findValuesAsText("resource_name");
+        if (inProgress++ > 0) {
             overlaps.add(resources.toString());
         }
         trace.log("linstor", () -> "suspends " + resources + ", " + now);
         resources.forEach(resource -> suspend(resource, true));
-        events.after(PAUSE, () -> finish(orders, resources, now, then));
+        events.after(PAUSE, () -> finish(requests, resources, now, then));
     }
 
     private void finish(
-            JsonNode orders, List<String> resources, Fault now, Consumer<ServiceAnswer> then) {
-        underWay--;
+            JsonNode requests, List<String> resources, Fault now, Consumer<ServiceAnswer> then) {
+        inProgress--;
         switch (now) {
             case DIES -> then.accept(lost());
             case HANGS -> events.after(A_MINUTE, () -> then.accept(lost()));
             case NONE, REFUSED -> {
                 boolean fails = now == Fault.REFUSED;
-                for (JsonNode order : orders) {
+                for (JsonNode request : requests) {
                     Snapshot taken =
                             new Snapshot(
-                                    order.path("name").asText(),
-                                    order.path("resource_name").asText(),
-                                    order.path("nodes"),
+                                    request.path("name").asText(),
+                                    request.path("resource_name").asText(),
+                                    request.path("nodes"),
                                     !fails);
                     snapshots.put(taken.resource() + "@" + taken.name(), taken);
                 }
@@ -252,8 +252,8 @@ public final class Linstor {
     }
 
     private static ServiceAnswer refused(String why) {
-        ArrayNode answer = JSON.arrayNode();
-        answer.addObject().put("ret_code", ERROR | 998).put("message", why);
-        return new ServiceAnswer(500, answer);
+        ArrayNode response = JSON.arrayNode();
+        response.addObject().put("ret_code", ERROR | 998).put("message", why);
+        return new ServiceAnswer(500, response);
     }
 }

@@ -24,7 +24,7 @@ public final class PlainVm {
 
     private static final ObjectKey INSTANCE =
             new ObjectKey(ResourceKind.VIRTUAL_MACHINE_INSTANCE, NAMESPACE, NAME);
-    private static final Author OWNER = Author.person("owner");
+    private static final Author OWNER = Author.ofUser("owner");
     private static final long TICK = 200 * EventQueue.MILLI;
 
     /** The chance that a guest writes once more instead of finishing its shutdown. */

@@ -22,7 +22,7 @@ public final class PlanSurroundings {
     /** The larger of the two VMs, whose owner has not offered it. */
     public static final String NOT_OFFERED = "builder";
 
-    private static final Author OWNER = Author.person("owner");
+    private static final Author OWNER = Author.ofUser("owner");
 
     private final World world;
     private final EventQueue events;

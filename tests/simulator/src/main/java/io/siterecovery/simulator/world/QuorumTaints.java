@@ -35,7 +35,7 @@ public final class QuorumTaints {
         for (String site : List.of(World.EAST, World.WEST)) {
             world.layout().nodes(site).forEach(node -> taint(node, FOREIGN, "PreferNoSchedule"));
         }
-        look();
+        reconcile();
     }
 
     public void lose(String node) {
@@ -58,7 +58,7 @@ public final class QuorumTaints {
         Set.copyOf(lost).forEach(this::regain);
     }
 
-    private void look() {
+    private void reconcile() {
         for (String site : List.of(World.EAST, World.WEST)) {
             for (String node : world.layout().nodes(site)) {
                 if (lost.contains(node)) {
@@ -68,7 +68,7 @@ public final class QuorumTaints {
                 }
             }
         }
-        events.after(EVERY, this::look);
+        events.after(EVERY, this::reconcile);
     }
 
     private void taint(String node, String key, String effect) {

@@ -22,7 +22,7 @@ public final class SchedulingPreferences {
 
     /** Leaves placement to the control plane. Only the first site updates running VMs. */
     public static void remove(World world) {
-        Author owner = Author.person("owner");
+        Author owner = Author.ofUser("owner");
         for (String site : List.of(World.EAST, World.WEST)) {
             ApiServer server = world.at(site);
             for (Stored vm : server.list(ResourceKind.VIRTUAL_MACHINE, null).toList()) {

@@ -95,7 +95,7 @@ final class StartupTaint {
         readiness.release(released);
         DesiredState desired = readiness.decide(events.now());
         server.update(Author.SYSTEM, key, tree -> write(tree, desired, released.contains("*")));
-        desired.primaries().ifPresent(names -> world.hosts().notePrimaries(node, names));
+        desired.primaries().ifPresent(names -> world.hosts().recordPrimaries(node, names));
         desired.warning()
                 .filter(warning -> warning.kind() == NodeReadiness.WarningReason.PEERS_UNSEEN)
                 .ifPresent(warning -> warnedOf = warning.reasons().keySet());

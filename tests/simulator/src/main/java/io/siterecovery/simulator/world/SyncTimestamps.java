@@ -41,12 +41,12 @@ final class SyncTimestamps {
     DrbdResourceState on(Replica replica, DrbdResourceState report) {
         List<Peer> peers = new ArrayList<>();
         for (int i = 0; i < replica.links.size(); i++) {
-            peers.add(noted(replica.links.get(i), report.peers().get(i)));
+            peers.add(withTimestamps(replica.links.get(i), report.peers().get(i)));
         }
         return report.withPeers(peers);
     }
 
-    private Peer noted(Link link, Peer peer) {
+    private Peer withTimestamps(Link link, Peer peer) {
         boolean now = inSync.contains(link);
         boolean hasData = !link.owner.diskless && !link.peer.diskless;
         return new Peer(

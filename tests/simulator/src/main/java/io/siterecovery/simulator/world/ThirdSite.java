@@ -23,7 +23,7 @@ public final class ThirdSite {
     }
 
     boolean reaches(String site) {
-        return world.hears(site) && !cutOff.contains(site);
+        return world.reaches(site) && !cutOff.contains(site);
     }
 
     /** Blocks or opens DRBD's ports between a site and the tie-breakers. */

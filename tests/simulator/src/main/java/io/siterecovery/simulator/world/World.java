@@ -242,11 +242,11 @@ public final class World {
         events.after(
                 TIME_TO_REPORT,
                 () -> {
-                    if (!factsMayBeLate && hears(EAST)) {
+                    if (!factsMayBeLate && reaches(EAST)) {
                         visible.add(disk);
                     }
                 });
-        Author owner = Author.person("owner");
+        Author owner = Author.ofUser("owner");
         ApiServer home = at(EAST);
         ObjectKey former =
                 new ObjectKey(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim);
@@ -366,7 +366,7 @@ public final class World {
     }
 
     private void define(Machine machine, String site, boolean runs) {
-        Author owner = Author.person("owner");
+        Author owner = Author.ofUser("owner");
         ApiServer server = at(site);
         boolean ofLinstor = layout.access() != Layout.Access.FRONTEND;
         for (String claim : ofLinstor ? machine.claims() : List.<String>of()) {
@@ -386,7 +386,7 @@ public final class World {
         String namespace = group.onQuorumCluster() ? "dr-" + group.deployment() : null;
         at(group.onQuorumCluster() ? QUORUM : EAST)
                 .create(
-                        Author.person("owner"),
+                        Author.ofUser("owner"),
                         ResourceKind.PROTECTION_GROUP,
                         Objects.group(namespace, group, members, "running"));
     }
@@ -469,7 +469,7 @@ public final class World {
         return unreachedSince.getOrDefault(site, Long.MAX_VALUE);
     }
 
-    public boolean hears(String site) {
+    public boolean reaches(String site) {
         return !unreachedSince.containsKey(site);
     }
 

@@ -13,30 +13,30 @@ final class Checks {
     private Checks() {}
 
     /** A refusal carries a Status body that says the same as the HTTP status. */
-    static JsonNode refused(RawApi.Answer answer, int code, String reason) throws IOException {
-        assertThat(answer.code()).as(answer.text()).isEqualTo(code);
-        JsonNode status = answer.json();
-        assertThat(status.path("kind").asText()).as(answer.text()).isEqualTo("Status");
+    static JsonNode refused(RawApi.Answer response, int code, String reason) throws IOException {
+        assertThat(response.code()).as(response.text()).isEqualTo(code);
+        JsonNode status = response.json();
+        assertThat(status.path("kind").asText()).as(response.text()).isEqualTo("Status");
         assertThat(status.path("status").asText()).isEqualTo("Failure");
         assertThat(status.path("code").asInt()).isEqualTo(code);
-        assertThat(status.path("reason").asText()).as(answer.text()).isEqualTo(reason);
+        assertThat(status.path("reason").asText()).as(response.text()).isEqualTo(reason);
         return status;
     }
 
-    static JsonNode done(RawApi.Answer answer) throws IOException {
-        assertThat(answer.code()).as(answer.text()).isIn(200, 201);
-        return answer.json();
+    static JsonNode done(RawApi.Answer response) throws IOException {
+        assertThat(response.code()).as(response.text()).isIn(200, 201);
+        return response.json();
     }
 
-    static String message(RawApi.Answer answer) throws IOException {
-        return answer.json().path("message").asText();
+    static String message(RawApi.Answer response) throws IOException {
+        return response.json().path("message").asText();
     }
 
     /** {@code field: message} of each cause of a refusal. */
-    static List<String> causes(RawApi.Answer answer) throws IOException {
-        assertThat(answer.code()).as(answer.text()).isEqualTo(422);
+    static List<String> causes(RawApi.Answer response) throws IOException {
+        assertThat(response.code()).as(response.text()).isEqualTo(422);
         List<String> causes = new ArrayList<>();
-        answer.json()
+        response.json()
                 .at("/details/causes")
                 .forEach(
                         c ->

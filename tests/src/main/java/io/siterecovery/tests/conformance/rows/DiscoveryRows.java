@@ -95,10 +95,10 @@ public final class DiscoveryRows {
                 "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
         eventually(
                 () -> {
-                    var answer = t.api().get("/apis", "Accept", accept);
-                    assertThat(answer.header("Content-Type"))
+                    var response = t.api().get("/apis", "Accept", accept);
+                    assertThat(response.header("Content-Type"))
                             .contains("as=APIGroupDiscoveryList", "v=v2");
-                    JsonNode found = group(answer.json(), t.group());
+                    JsonNode found = group(response.json(), t.group());
                     JsonNode widgets = found.at("/versions/0/resources/0");
                     assertThat(widgets.path("resource").asText()).isEqualTo("widgets");
                     assertThat(widgets.path("scope").asText()).isEqualTo("Namespaced");

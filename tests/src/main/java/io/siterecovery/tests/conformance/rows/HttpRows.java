@@ -52,10 +52,10 @@ public final class HttpRows {
         for (HttpClient.Version version :
                 List.of(HttpClient.Version.HTTP_1_1, HttpClient.Version.HTTP_2)) {
             try (RawApi api = t.over(version)) {
-                RawApi.Answer answer = api.get(maps + "/a");
-                assertThat(answer.response().version()).isEqualTo(version);
-                assertThat(answer.json()).isEqualTo(t.api().get(maps + "/a").json());
-                assertThat(answer.header("Content-Type")).isEqualTo("application/json");
+                RawApi.Answer response = api.get(maps + "/a");
+                assertThat(response.response().version()).isEqualTo(version);
+                assertThat(response.json()).isEqualTo(t.api().get(maps + "/a").json());
+                assertThat(response.header("Content-Type")).isEqualTo("application/json");
             }
         }
     }

@@ -161,9 +161,9 @@ public final class KubectlRows {
         Kubectl kubectl = t.kubectl();
         String widget = "widgets." + t.group() + "/a";
         kubectl.apply(widget(t, namespace, "a", "size: 1, mode: fast")).succeeded();
-        Path seen = t.dir().resolve("seen");
+        Path observed = t.dir().resolve("seen");
         Process watch =
-                kubectl.start(seen, "get", "widgets." + t.group(), "a", "-n", namespace, "-w");
+                kubectl.start(observed, "get", "widgets." + t.group(), "a", "-n", namespace, "-w");
         Process wait =
                 kubectl.start(
                         t.dir().resolve("waited"),
@@ -183,7 +183,7 @@ public final class KubectlRows {
                         namespace,
                         "--timeout=60s");
         try {
-            awaitWatch(t, namespace, seen);
+            awaitWatch(t, namespace, observed);
             Checks.done(
                     t.api()
                             .patch(
@@ -193,7 +193,7 @@ public final class KubectlRows {
                                             + "[{\"type\":\"Ready\",\"status\":\"True\"}]}}"));
             eventually(() -> assertThat(wait.isAlive()).isFalse());
             assertThat(wait.exitValue()).isZero();
-            eventually(() -> assertThat(Files.readString(seen)).contains("True"));
+            eventually(() -> assertThat(Files.readString(observed)).contains("True"));
             assertThat(kubectl.out("wait", "--for=condition=Ready", widget, "-n", namespace))
                     .contains("condition met");
             kubectl.out("delete", widget, "-n", namespace);
@@ -210,7 +210,7 @@ public final class KubectlRows {
      * kubectl prints a named object first, then starts its watch and drops the first event. So it
      * never prints a change that comes between the two. Only a further row shows that it watches.
      */
-    private static void awaitWatch(Target t, String namespace, Path seen) {
+    private static void awaitWatch(Target t, String namespace, Path observed) {
         AtomicInteger changes = new AtomicInteger();
         eventually(
                 () -> {
@@ -218,7 +218,7 @@ public final class KubectlRows {
                             "{\"metadata\":{\"annotations\":{\"change\":\"%d\"}}}"
                                     .formatted(changes.incrementAndGet());
                     Checks.done(t.api().patch(t.widgets(namespace) + "/a", "merge", patch));
-                    assertThat(Files.readAllLines(seen))
+                    assertThat(Files.readAllLines(observed))
                             .filteredOn(row -> row.startsWith("a "))
                             .hasSizeGreaterThan(1);
                 });

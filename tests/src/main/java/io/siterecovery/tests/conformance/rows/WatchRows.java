@@ -128,15 +128,15 @@ public final class WatchRows {
         String maps = t.maps("one");
         done(t.api().post(maps, map("shared", "")));
         try (var pool = Executors.newFixedThreadPool(WRITERS)) {
-            List<Future<RawApi.Answer>> answers = new ArrayList<>();
+            List<Future<RawApi.Answer>> responses = new ArrayList<>();
             for (int i = 0; i < WRITERS * WRITES; i++) {
                 String patch = "{\"data\":{\"k" + i + "\":\"v\"}}";
-                answers.add(pool.submit(() -> t.api().patch(maps + "/shared", "merge", patch)));
+                responses.add(pool.submit(() -> t.api().patch(maps + "/shared", "merge", patch)));
             }
             int stored = 0;
-            for (Future<RawApi.Answer> answer : answers) {
-                assertThat(answer.get().code()).isIn(200, 409);
-                stored += answer.get().code() == 200 ? 1 : 0;
+            for (Future<RawApi.Answer> response : responses) {
+                assertThat(response.get().code()).isIn(200, 409);
+                stored += response.get().code() == 200 ? 1 : 0;
             }
             JsonNode shared = done(t.api().get(maps + "/shared"));
             assertThat(shared.path("data").size()).isEqualTo(stored);
@@ -267,13 +267,13 @@ public final class WatchRows {
     private static void rowsOfTables(Target t) throws Exception {
         String maps = t.maps("rows");
         done(t.api().post(maps, map("a", "\"k\":\"v\"")));
-        RawApi.Answer answer =
+        RawApi.Answer response =
                 t.api()
                         .get(
                                 maps + "?watch=true&timeoutSeconds=1",
                                 "Accept",
                                 "application/json;as=Table;v=v1;g=meta.k8s.io");
-        JsonNode event = RawApi.JSON.readTree(answer.text().lines().findFirst().orElse("{}"));
+        JsonNode event = RawApi.JSON.readTree(response.text().lines().findFirst().orElse("{}"));
         assertThat(event.path("type").asText()).isEqualTo("ADDED");
         assertThat(event.at("/object/kind").asText()).isEqualTo("Table");
         assertThat(event.at("/object/rows/0/cells/0").asText()).isEqualTo("a");

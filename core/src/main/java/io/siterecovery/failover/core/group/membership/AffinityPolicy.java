@@ -29,7 +29,7 @@ public final class AffinityPolicy {
      *
      * @param weights by node; empty to remove the preference
      */
-    public record Update(String name, VirtualMachineFact seen, Map<String, Integer> weights) {}
+    public record Update(String name, VirtualMachineFact observed, Map<String, Integer> weights) {}
 
     public static List<Update> updates(GroupObservation observed, ClusterId cluster) {
         Optional<Site> site = observed.site(cluster).filter(Site::known);

@@ -23,8 +23,9 @@ public final class CopiedLabels {
     public static Map<String, String> of(List<CustomResourceFact> objects) {
         Map<String, String> labels = new TreeMap<>();
         for (CustomResourceFact object : objects) {
-            String note = object.meta().annotations().getOrDefault(ApiGroups.COPIED_LABELS, "");
-            for (String pair : note.split(",", -1)) {
+            String annotation =
+                    object.meta().annotations().getOrDefault(ApiGroups.COPIED_LABELS, "");
+            for (String pair : annotation.split(",", -1)) {
                 String[] parts = pair.split("=", 2);
                 if (parts.length == 2) {
                     labels.putIfAbsent(parts[0], parts[1]);
@@ -41,13 +42,16 @@ public final class CopiedLabels {
         String stored = copy.meta().annotations().getOrDefault(ApiGroups.COPIED_LABELS, "");
         return observed.definition()
                 .filter(original -> CopyOrigin.isListed(observed, original))
-                .map(original -> note(original.labels()))
-                .filter(note -> !note.equals(stored))
-                .map(note -> new RecordLabels(site.cluster(), copy.meta().resourceVersion(), note));
+                .map(original -> annotation(original.labels()))
+                .filter(annotation -> !annotation.equals(stored))
+                .map(
+                        annotation ->
+                                new RecordLabels(
+                                        site.cluster(), copy.meta().resourceVersion(), annotation));
     }
 
     /** Kubernetes allows neither a comma nor an equals sign in a label. */
-    private static String note(Map<String, String> labels) {
+    private static String annotation(Map<String, String> labels) {
         return new TreeMap<>(labels)
                 .entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())

@@ -128,15 +128,15 @@ public final class MemberRemoval {
          * @param retained PVs whose original reclaim policy is restored first
          */
         record Unclaim(
-                ClusterId at, String vm, VirtualMachineFact seen, List<ManagedObject> retained)
+                ClusterId at, String vm, VirtualMachineFact observed, List<ManagedObject> retained)
                 implements Step {
 
-            public Unclaim(ClusterId at, String vm, VirtualMachineFact seen) {
-                this(at, vm, seen, List.of());
+            public Unclaim(ClusterId at, String vm, VirtualMachineFact observed) {
+                this(at, vm, observed, List.of());
             }
         }
 
-        record Unfence(ClusterId at, FenceFact seen, Set<String> vms) implements Step {}
+        record Unfence(ClusterId at, FenceFact observed, Set<String> vms) implements Step {}
 
         /**
          * Unfence VMs that exist at no more than one site. The API server of {@code goneFrom} is
@@ -145,19 +145,19 @@ public final class MemberRemoval {
          *
          * @param goneFrom the site where, according to the watch, the VMs no longer exist
          */
-        record UnfenceLast(ClusterId at, FenceFact seen, Set<String> vms, ClusterId goneFrom)
+        record UnfenceLast(ClusterId at, FenceFact observed, Set<String> vms, ClusterId goneFrom)
                 implements Step {}
 
         /**
          * Remove VMs from the {@code notRecovered} of the GroupOwnership. They belong to no group
          * then, and may join one like any other VM.
          */
-        record ForgetLeftBehind(ObservedOwnership seen, Set<String> vms) implements Step {}
+        record ForgetLeftBehind(ObservedOwnership observed, Set<String> vms) implements Step {}
 
         /** Remove everything but the history from the GroupOwnership. */
-        record RetireOwnership(ObservedOwnership seen) implements Step {}
+        record RetireOwnership(ObservedOwnership observed) implements Step {}
 
-        record ForgetOwnership(ObservedOwnership seen) implements Step {}
+        record ForgetOwnership(ObservedOwnership observed) implements Step {}
     }
 
     /**
@@ -200,11 +200,11 @@ public final class MemberRemoval {
         }
         ObservedOwnership ownership = group.ownership().orElseThrow();
         List<Step> steps = new ArrayList<>();
-        if (ownership.ownership().owner() instanceof Owner.At(ClusterId holder)) {
+        if (ownership.ownership().owner() instanceof Owner.At(ClusterId activeSite)) {
             group.sites().stream()
-                    .filter(site -> !site.cluster().equals(holder))
+                    .filter(site -> !site.cluster().equals(activeSite))
                     .findFirst()
-                    .ifPresent(other -> releaseAll(observed, holder, other, steps));
+                    .ifPresent(other -> releaseAll(observed, activeSite, other, steps));
         }
         if (steps.isEmpty()
                 && observed.deletedAt().isEmpty()
@@ -233,7 +233,7 @@ public final class MemberRemoval {
     }
 
     private static void releaseAll(
-            Observed observed, ClusterId holder, Site other, List<Step> steps) {
+            Observed observed, ClusterId activeSite, Site other, List<Step> steps) {
         List<GroupEffect> holds = fenceAndHalt(observed, other);
         if (!holds.isEmpty()) {
             steps.add(new Step.Hold(other.cluster(), holds));
@@ -243,21 +243,22 @@ public final class MemberRemoval {
             Optional<VirtualMachineFact> there = ours(leaver.atStandby(), observed);
             Optional<VirtualMachineFact> here = ours(leaver.atActive(), observed);
             if (observed.removedNotRecovered().contains(leaver.name())) {
-                releaseNotRecovered(leaver, there, holder, here, other).ifPresent(steps::add);
+                releaseNotRecovered(leaver, there, activeSite, here, other).ifPresent(steps::add);
             } else if (there.filter(vm -> isCopy(observed.group().group(), leaver, vm)).isPresent()
                     && !staysAt(other, leaver)) {
                 remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
             } else if (here.isPresent()) {
-                steps.add(new Step.Unclaim(holder, leaver.name(), here.get(), leaver.retained()));
+                steps.add(
+                        new Step.Unclaim(activeSite, leaver.name(), here.get(), leaver.retained()));
             } else if (there.isPresent()) {
-                steps.add(release(leaver, there.get(), other, holder));
+                steps.add(release(leaver, there.get(), other, activeSite));
             }
         }
-        Optional<FenceFact> fence = observed.group().site(holder).flatMap(Site::fence);
+        Optional<FenceFact> fence = observed.group().site(activeSite).flatMap(Site::fence);
         if (fence.isPresent() && !observed.fencedNotRecovered().isEmpty()) {
             steps.add(
                     new Step.UnfenceLast(
-                            holder, fence.get(), observed.fencedNotRecovered(), holder));
+                            activeSite, fence.get(), observed.fencedNotRecovered(), activeSite));
         }
         Set<String> left = new TreeSet<>(observed.fencedAndGone());
         observed.removedVms().forEach(leaver -> left.remove(leaver.name()));
@@ -338,10 +339,10 @@ public final class MemberRemoval {
     private static Optional<Step> releaseNotRecovered(
             RemovedVm leaver,
             Optional<VirtualMachineFact> there,
-            ClusterId holder,
+            ClusterId activeSite,
             Optional<VirtualMachineFact> here,
             Site other) {
-        return here.<Step>map(vm -> new Step.Unclaim(holder, leaver.name(), vm))
+        return here.<Step>map(vm -> new Step.Unclaim(activeSite, leaver.name(), vm))
                 .or(
                         () ->
                                 there.map(
@@ -362,11 +363,11 @@ public final class MemberRemoval {
      * site. Its fencing token is removed last, because the token is how this class finds it.
      */
     private static Step release(
-            RemovedVm leaver, VirtualMachineFact vm, Site at, ClusterId holder) {
+            RemovedVm leaver, VirtualMachineFact vm, Site at, ClusterId activeSite) {
         boolean alone = leaver.atActive().vm().isEmpty() && leaver.atActive().power() == Power.DOWN;
         return alone && at.fence().isPresent() && at.fencedBy(leaver.name()).isPresent()
                 ? new Step.UnfenceLast(
-                        at.cluster(), at.fence().get(), Set.of(leaver.name()), holder)
+                        at.cluster(), at.fence().get(), Set.of(leaver.name()), activeSite)
                 : new Step.Unclaim(at.cluster(), leaver.name(), vm);
     }
 

@@ -11,14 +11,14 @@ import io.siterecovery.failover.core.proof.Replication.GroupVolume;
  * because it only applies to new volumes: a volume may have no class, or may have got its second
  * replica later.
  */
-public record ReplicatedDisks(GroupObservation seen) {
+public record ReplicatedDisks(GroupObservation observed) {
 
     boolean include(Member member, Disk disk) {
         String whole = disk.pv().map(PersistentVolumeFact::volumeHandle).orElse("");
         String handle = whole.endsWith("/0") ? whole.substring(0, whole.length() - 2) : whole;
         return !handle.isEmpty()
-                && seen.sites().size() > 1
-                && seen.replication().volumes().stream()
+                && observed.sites().size() > 1
+                && observed.replication().volumes().stream()
                         .filter(volume -> volume.vm().equals(member.name()))
                         .filter(volume -> volume.pvc().equals(disk.claim()))
                         .filter(volume -> volume.handle().equals(handle))
@@ -30,10 +30,10 @@ public record ReplicatedDisks(GroupObservation seen) {
      */
     private boolean isAtBothSites(GroupVolume volume) {
         return volume.resource().isPresent()
-                && seen.sites().stream()
+                && observed.sites().stream()
                         .allMatch(
                                 site ->
-                                        seen
+                                        observed
                                                 .replication()
                                                 .reportsOf(volume.resource().get(), site.cluster())
                                                 .stream()

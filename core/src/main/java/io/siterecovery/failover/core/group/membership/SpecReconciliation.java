@@ -65,7 +65,7 @@ public record SpecReconciliation(
     }
 
     /** Digest of a spec, as the annotations of copy and original contain it. */
-    public static String note(ProtectionGroupSpec spec) {
+    public static String digest(ProtectionGroupSpec spec) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         object.set("spec", ResourceJson.write(spec.withDesiredState(null)));
         return DefinitionCopy.digest(ResourceKind.PROTECTION_GROUP, object);
@@ -122,12 +122,12 @@ public record SpecReconciliation(
         if (isToBeReplaced(original)) {
             return Change.COPY;
         }
-        String copyDigest = note(copy.spec());
+        String copyDigest = digest(copy.spec());
         String copied = annotation(copy, ApiGroups.COPIED_SPEC);
         if (copied == null || copied.equals(copyDigest)) {
             return isReverted(copyDigest) ? Change.BOTH : Change.ORIGINAL;
         }
-        return copied.equals(note(original.spec())) ? Change.COPY : Change.BOTH;
+        return copied.equals(digest(original.spec())) ? Change.COPY : Change.BOTH;
     }
 
     /** Whether the copy has an edit that the original lacks, and that no user has discarded. */
@@ -135,7 +135,7 @@ public record SpecReconciliation(
         if (isSame(original.spec(), copy.spec()) || isToBeReplaced(copy)) {
             return false;
         }
-        String copyDigest = note(copy.spec());
+        String copyDigest = digest(copy.spec());
         String copied = annotation(copy, ApiGroups.COPIED_SPEC);
         return (copied != null && !copied.equals(copyDigest)) || isReverted(copyDigest);
     }
@@ -167,7 +167,7 @@ public record SpecReconciliation(
         if (change() != Change.COPY) {
             return Optional.empty();
         }
-        String digests = note(original.spec()) + "/" + note(copy.spec()) + suffix();
+        String digests = digest(original.spec()) + "/" + digest(copy.spec()) + suffix();
         return Optional.of(
                 new Settle(
                         originalAt,
@@ -190,14 +190,14 @@ public record SpecReconciliation(
     }
 
     static boolean isAsCopied(Copy copy) {
-        return note(copy.spec()).equals(annotation(copy, ApiGroups.COPIED_SPEC));
+        return digest(copy.spec()).equals(annotation(copy, ApiGroups.COPIED_SPEC));
     }
 
     /** A second original as {@link #demotion} stores it: a copy that its user may have edited. */
     public static Copy demote(Copy original, Copy object) {
         Map<String, String> annotations = new HashMap<>(object.meta().annotations());
         annotations.put(ApiGroups.COPY_OF, original.meta().uid());
-        annotations.putIfAbsent(ApiGroups.COPIED_SPEC, note(original.spec()));
+        annotations.putIfAbsent(ApiGroups.COPIED_SPEC, digest(original.spec()));
         annotations.putIfAbsent(ApiGroups.SEAL, Provenance.adoptedSeal(object.meta().uid()));
 
         ObjectMeta meta = object.meta();
@@ -249,13 +249,13 @@ public record SpecReconciliation(
         return GroupConditions.condition(
                 CONTESTED,
                 "True",
-                isReverted(note(copy.spec())) ? "SetBack" : "BothChanged",
+                isReverted(digest(copy.spec())) ? "SetBack" : "BothChanged",
                 ("The ProtectionGroup was edited on %s and %s on %s: %s. The version on %s is in effect,"
                                 + " and planned failovers are rejected until you discard one version. To discard the one on %s, run there: %s."
                                 + " To discard the one on %s, run the same command there with -n %s")
                         .formatted(
                                 there,
-                                isReverted(note(copy.spec())) ? "then reverted" : "also",
+                                isReverted(digest(copy.spec())) ? "then reverted" : "also",
                                 here,
                                 String.join(", ", differences),
                                 originalAt.isPresent() ? there : here,
@@ -269,7 +269,7 @@ public record SpecReconciliation(
      * Whether another tool has reverted the original after a change of the copy was written to it.
      */
     private boolean isReverted(String copyDigest) {
-        return (note(original.spec()) + "/" + copyDigest).equals(lastWriteBack());
+        return (digest(original.spec()) + "/" + copyDigest).equals(lastWriteBack());
     }
 
     private static boolean isSame(ProtectionGroupSpec one, ProtectionGroupSpec other) {

@@ -56,13 +56,16 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
      * replicated.
      */
     public static Validation asPrimary(
-            Site site, Predicate<Member> neverRan, BootOrder order, ReplicatedDisks replicated) {
+            Site site,
+            Predicate<Member> neverRan,
+            BootOrder bootOrder,
+            ReplicatedDisks replicated) {
         List<String> faults = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         int sound = 0;
         for (Member member : site.members()) {
             int before = faults.size();
-            faults.addAll(order.faultsOf(member.name()));
+            faults.addAll(bootOrder.faultsOf(member.name()));
             member.takenBy()
                     .ifPresent(
                             other ->
@@ -73,7 +76,8 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                     .ifPresent(
                             vm -> {
                                 disksAsPrimary(member, vm, replicated, faults, warnings);
-                                managedByOthers(replicated.seen(), member).ifPresent(warnings::add);
+                                managedByOthers(replicated.observed(), member)
+                                        .ifPresent(warnings::add);
                                 if (neverRan.test(member)) {
                                     faults.add(
                                             ("VM %s is not running on %s, so it is not protected. To protect"
@@ -84,12 +88,12 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                                                             Commands.startVm(
                                                                     member.name(),
                                                                     replicated
-                                                                            .seen()
+                                                                            .observed()
                                                                             .group()
                                                                             .namespace())));
                                 }
                             });
-            sound += faults.size() == before && order.isSound(member.name()) ? 1 : 0;
+            sound += faults.size() == before && bootOrder.isSound(member.name()) ? 1 : 0;
         }
         return new Validation(faults, warnings, sound);
     }
@@ -99,13 +103,13 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
      * replicated. PVCs may be unbound, because CSI binds them only during a failover.
      */
     public static Validation asStandby(
-            Site site, BootOrder order, boolean beingCopied, ReplicatedDisks replicated) {
+            Site site, BootOrder bootOrder, boolean beingCopied, ReplicatedDisks replicated) {
         List<String> faults = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         int sound = 0;
         for (Member member : site.members()) {
             int before = faults.size();
-            faults.addAll(order.faultsOf(member.name()));
+            faults.addAll(bootOrder.faultsOf(member.name()));
             if (beingCopied && member.vm().isEmpty()) {
                 continue;
             }
@@ -119,7 +123,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                                             replicated,
                                             faults,
                                             warnings));
-            sound += faults.size() == before && order.isSound(member.name()) ? 1 : 0;
+            sound += faults.size() == before && bootOrder.isSound(member.name()) ? 1 : 0;
         }
         return new Validation(faults, warnings, sound);
     }

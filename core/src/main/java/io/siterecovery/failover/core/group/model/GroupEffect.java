@@ -40,7 +40,7 @@ public sealed interface GroupEffect {
 
     record CreateOwnership(Ownership first) implements GroupEffect {}
 
-    record WriteOwnership(ObservedOwnership seen, Ownership next) implements GroupEffect {}
+    record WriteOwnership(ObservedOwnership observed, Ownership next) implements GroupEffect {}
 
     /**
      * Sets a VM's fencing token and power state in a single write, which fails if the VM has
@@ -54,7 +54,7 @@ public sealed interface GroupEffect {
     record PatchVm(
             ClusterId cluster,
             String name,
-            VirtualMachineFact seen,
+            VirtualMachineFact observed,
             FencingToken claim,
             Power power,
             Set<String> tolerates,
@@ -65,10 +65,10 @@ public sealed interface GroupEffect {
         public PatchVm(
                 ClusterId cluster,
                 String name,
-                VirtualMachineFact seen,
+                VirtualMachineFact observed,
                 FencingToken claim,
                 Power power) {
-            this(cluster, name, seen, claim, power, Set.of(), "", Means.SPEC);
+            this(cluster, name, observed, claim, power, Set.of(), "", Means.SPEC);
         }
 
         /** Whether the write halts the VM. */
@@ -80,7 +80,8 @@ public sealed interface GroupEffect {
         }
 
         public PatchVm by(Means other) {
-            return new PatchVm(cluster, name, seen, claim, power, tolerates, switchedBack, other);
+            return new PatchVm(
+                    cluster, name, observed, claim, power, tolerates, switchedBack, other);
         }
     }
 
@@ -126,15 +127,16 @@ public sealed interface GroupEffect {
      * @param fields {@code instancetype}, {@code preference} or both
      */
     record UnpinRevisions(
-            ClusterId cluster, String name, VirtualMachineFact seen, List<String> fields)
+            ClusterId cluster, String name, VirtualMachineFact observed, List<String> fields)
             implements GroupEffect {}
 
     /** Adds VMs to the fence of a cluster, so that they cannot be started there. */
-    record Fence(ClusterId cluster, Optional<FenceFact> seen, Set<String> vms, FencingToken claim)
+    record Fence(
+            ClusterId cluster, Optional<FenceFact> observed, Set<String> vms, FencingToken claim)
             implements GroupEffect {}
 
     /** Removes VMs from the fence at the active site. */
-    record Unfence(ClusterId cluster, FenceFact seen, Set<String> vms) implements GroupEffect {}
+    record Unfence(ClusterId cluster, FenceFact observed, Set<String> vms) implements GroupEffect {}
 
     /**
      * Creates the group's object on a cluster.
@@ -158,9 +160,9 @@ public sealed interface GroupEffect {
      */
     record Settle(
             Optional<ClusterId> cluster,
-            Copy seen,
+            Copy observed,
             ProtectionGroupSpec spec,
-            Map<String, String> notes)
+            Map<String, String> annotations)
             implements GroupEffect {}
 
     /**
@@ -171,8 +173,10 @@ public sealed interface GroupEffect {
     record RecordOrigin(ClusterId cluster, String resourceVersion, Optional<String> origin)
             implements GroupEffect {}
 
-    /** Records the labels of the original on its copy; {@code note} is empty if it has none. */
-    record RecordLabels(ClusterId cluster, String resourceVersion, String note)
+    /**
+     * Records the labels of the original on its copy; {@code annotation} is empty if it has none.
+     */
+    record RecordLabels(ClusterId cluster, String resourceVersion, String annotation)
             implements GroupEffect {}
 
     /** Records a copy's UID, to prove later that the control plane created this exact object. */

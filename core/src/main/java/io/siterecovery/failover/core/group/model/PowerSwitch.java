@@ -64,10 +64,10 @@ public final class PowerSwitch {
      * would look as if its owner had switched it off.
      */
     public static boolean runsByRequestOnly(VirtualMachineFact vm) {
-        return RunStrategy.leavesOff(vm.runStrategy()) && !isNotedOn(vm);
+        return RunStrategy.leavesOff(vm.runStrategy()) && !isRecordedOn(vm);
     }
 
-    static boolean isNotedOn(VirtualMachineFact vm) {
+    static boolean isRecordedOn(VirtualMachineFact vm) {
         return "on".equals(vm.meta().annotations().get(ApiGroups.POWER));
     }
 
@@ -94,7 +94,10 @@ public final class PowerSwitch {
     public static boolean isStarted(Member member) {
         return member.power() == Observation.Power.UP
                 && member.vm()
-                        .filter(vm -> RunStrategy.startsManual(vm.runStrategy(), noted(vm)))
+                        .filter(
+                                vm ->
+                                        RunStrategy.startsManual(
+                                                vm.runStrategy(), recordedStrategy(vm)))
                         .isPresent();
     }
 
@@ -114,7 +117,7 @@ public final class PowerSwitch {
      * that fails.
      */
     public static boolean isRequested(VirtualMachineFact vm) {
-        return RunStrategy.MANUAL.equals(vm.runStrategy()) && isNotedOn(vm);
+        return RunStrategy.MANUAL.equals(vm.runStrategy()) && isRecordedOn(vm);
     }
 
     public static boolean awaitsStart(Member member) {
@@ -141,8 +144,8 @@ public final class PowerSwitch {
                     stop(patch.withObject("/spec"), annotations, observed, "finished");
             case START -> start(patch.withObject("/spec"), annotations, observed);
             case AS_BEFORE -> {
-                if (RunStrategy.startsManual(observed.runStrategy(), noted(observed))) {
-                    patch.withObject("/spec").put("runStrategy", noted(observed));
+                if (RunStrategy.startsManual(observed.runStrategy(), recordedStrategy(observed))) {
+                    patch.withObject("/spec").put("runStrategy", recordedStrategy(observed));
                     annotations.putNull(ApiGroups.RUN_STRATEGY);
                 }
                 annotations.putNull(ApiGroups.POWER);
@@ -168,7 +171,8 @@ public final class PowerSwitch {
             return;
         }
         annotations.put(
-                ApiGroups.RUN_STRATEGY, RunStrategy.own(observed.runStrategy(), noted(observed)));
+                ApiGroups.RUN_STRATEGY,
+                RunStrategy.own(observed.runStrategy(), recordedStrategy(observed)));
         spec.put("runStrategy", RunStrategy.HALTED);
     }
 
@@ -192,10 +196,10 @@ public final class PowerSwitch {
     /** The strategy that the owner gave a VM that is off; empty if there is none. */
     private static String own(VirtualMachineFact vm) {
         String strategy = Objects.requireNonNullElse(vm.runStrategy(), "");
-        return strategy.equals(RunStrategy.HALTED) ? noted(vm) : strategy;
+        return strategy.equals(RunStrategy.HALTED) ? recordedStrategy(vm) : strategy;
     }
 
-    private static String noted(VirtualMachineFact vm) {
+    private static String recordedStrategy(VirtualMachineFact vm) {
         return vm.meta().annotations().getOrDefault(ApiGroups.RUN_STRATEGY, "");
     }
 

@@ -90,9 +90,9 @@ public final class ReplicationHealth {
                         Resync.of(replication, now));
     }
 
-    private static String some(List<String> all, int most, String between) {
-        String named = String.join(between, all.stream().limit(most).toList());
-        return all.size() > most ? named + " and " + (all.size() - most) + " more" : named;
+    private static String some(List<String> all, int max, String between) {
+        String named = String.join(between, all.stream().limit(max).toList());
+        return all.size() > max ? named + " and " + (all.size() - max) + " more" : named;
     }
 
     /** InSync, Syncing, OutOfSync or Unknown. */
@@ -130,7 +130,7 @@ public final class ReplicationHealth {
         if (faults.isEmpty()) {
             return new Health(State.HEALTHY, "");
         }
-        List<String> told =
+        List<String> reported =
                 Stream.of(true, false)
                         .flatMap(known -> faults.stream().filter(f -> f.known() == known))
                         .map(Fault::message)
@@ -138,7 +138,7 @@ public final class ReplicationHealth {
         return new Health(
                 faults.stream().anyMatch(Fault::known) ? State.DEGRADED : State.UNKNOWN,
                 "%s: %s (DRBD %s)"
-                        .formatted(volume.describe(), some(told, MAX_FAULTS, ", "), resource));
+                        .formatted(volume.describe(), some(reported, MAX_FAULTS, ", "), resource));
     }
 
     /**

@@ -127,9 +127,9 @@ public final class ActiveSiteSelection {
      * this, the group could not fail over until that site returns.
      */
     public static Optional<String> manualInstructions(GroupObservation observed) {
-        Optional<Site> silent =
+        Optional<Site> unreachable =
                 observed.sites().stream().filter(site -> !site.reachable()).findFirst();
-        return silent.flatMap(
+        return unreachable.flatMap(
                 lost ->
                         lastActiveSite(observed)
                                 .or(() -> onlyOneOn(observed))
@@ -150,18 +150,18 @@ public final class ActiveSiteSelection {
      * it fails if a failover has changed the GroupOwnership since.
      */
     private static String manualInstructions(
-            GroupObservation observed, ClusterId silent, Site last) {
+            GroupObservation observed, ClusterId unreachable, Site last) {
         long epoch =
                 Math.max(
                         latestEpoch(observed),
                         observed.ownership().map(o -> o.ownership().epoch()).orElse(0L));
         return "%s is unreachable, and %s was the last active site. %s run on the quorum cluster: %s"
                 .formatted(
-                        silent,
+                        unreachable,
                         last.cluster(),
-                        silent.equals(last.cluster())
+                        unreachable.equals(last.cluster())
                                 ? "Before you request an emergency failover,"
-                                : "If you are sure that " + silent + " is down,",
+                                : "If you are sure that " + unreachable + " is down,",
                         Commands.setActiveSite(
                                 observed.group(),
                                 observed.deployment(),

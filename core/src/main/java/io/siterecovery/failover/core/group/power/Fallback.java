@@ -60,7 +60,7 @@ public record Fallback(Kind kind, String cause, String nextStep) {
         }
         if (patch.power() == Power.START
                 && patch.means() == Means.SPEC
-                && PowerSwitch.isManual(patch.seen())) {
+                && PowerSwitch.isManual(patch.observed())) {
             return Optional.of(
                     new Fallback(
                             Kind.START_BY_SPEC,

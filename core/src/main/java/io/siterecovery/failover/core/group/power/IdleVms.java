@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <p>The {@link ApiGroups#POWER} annotation records whether a failover must start a VM. It is
  * mirrored to the standby site, so that it survives the loss of the active site.
  */
-public record IdleVms(GroupObservation seen) {
+public record IdleVms(GroupObservation observed) {
 
     private static final String ON = "on";
     private static final String OFF = "off";
@@ -32,11 +32,11 @@ public record IdleVms(GroupObservation seen) {
 
     /** Whether owners may switch single VMs on and off. */
     public boolean areOwned() {
-        return seen.definition()
+        return observed.definition()
                 .map(Definition::spec)
                 .or(
                         () ->
-                                seen.sites().stream()
+                                observed.sites().stream()
                                         .flatMap(site -> site.copy().stream())
                                         .map(Copy::spec)
                                         .findFirst())
@@ -52,7 +52,7 @@ public record IdleVms(GroupObservation seen) {
         if (!PowerSwitch.isOff(member)) {
             return false;
         }
-        if (new MigratedVms(seen).include(member)) {
+        if (new MigratedVms(observed).include(member)) {
             return true;
         }
         return areOwned()
@@ -66,7 +66,7 @@ public record IdleVms(GroupObservation seen) {
      */
     public boolean isIntentionallyStopped(Site site, Member member) {
         return isFinished(site, member)
-                || ((areOwned() || new MigratedVms(seen).include(member))
+                || ((areOwned() || new MigratedVms(observed).include(member))
                         && includes(site, member));
     }
 
@@ -79,15 +79,15 @@ public record IdleVms(GroupObservation seen) {
         if (source.known() && original.isPresent()) {
             return isIntentionallyStopped(source, original.get());
         }
-        String noted = note(copy, ApiGroups.POWER);
-        return noted.equals(FINISHED) || (areOwned() && noted.equals(OFF));
+        String recorded = annotation(copy, ApiGroups.POWER);
+        return recorded.equals(FINISHED) || (areOwned() && recorded.equals(OFF));
     }
 
     /** Whether a VM stays off after a failover to the target, which may already have it. */
     public boolean isIntentionallyStoppedAfter(Site source, Site target, Member vm) {
         boolean arrived =
-                seen.activeSite().filter(target.cluster()::equals).isPresent()
-                        && !seen.notRecoveredAt(target.cluster()).contains(vm.name());
+                observed.activeSite().filter(target.cluster()::equals).isPresent()
+                        && !observed.notRecoveredAt(target.cluster()).contains(vm.name());
         return arrived ? isIntentionallyStopped(target, vm) : wouldStayOff(source, vm);
     }
 
@@ -97,14 +97,16 @@ public record IdleVms(GroupObservation seen) {
      */
     private boolean isFinished(Site site, Member member) {
         return PowerSwitch.isFinished(member)
-                || (PowerSwitch.isOff(member) && notedLast(site, member).equals(FINISHED));
+                || (PowerSwitch.isOff(member) && recordedLast(site, member).equals(FINISHED));
     }
 
     Power toStop(Member member) {
         if (PowerSwitch.isFinished(member)) {
             return Power.LOCK_FINISHED;
         }
-        return areOwned() && PowerSwitch.isOff(member) && !note(member, ApiGroups.POWER).equals(ON)
+        return areOwned()
+                        && PowerSwitch.isOff(member)
+                        && !annotation(member, ApiGroups.POWER).equals(ON)
                 ? Power.LOCK_OFF
                 : Power.STOP;
     }
@@ -114,7 +116,7 @@ public record IdleVms(GroupObservation seen) {
      * that it is no longer switched back.
      */
     boolean isLeftAlone(Member member) {
-        return isSwitchedByOthers(member) && PowerConflict.of(member, seen.now()).isLeftAlone();
+        return isSwitchedByOthers(member) && PowerConflict.of(member, observed.now()).isLeftAlone();
     }
 
     /**
@@ -123,14 +125,14 @@ public record IdleVms(GroupObservation seen) {
      */
     String switchedBack(Member member) {
         return isSwitchedByOthers(member)
-                ? PowerConflict.of(member, seen.now()).next(seen.now())
+                ? PowerConflict.of(member, observed.now()).next(observed.now())
                 : "";
     }
 
     /** Adds the {@link #switchedBack} annotation to a stop at the active site. */
     GroupEffect noting(GroupEffect effect) {
         return effect instanceof PatchVm p && p.power() == Power.STOP
-                ? seen.site(p.cluster()).stream()
+                ? observed.site(p.cluster()).stream()
                         .flatMap(site -> site.member(p.name()).stream())
                         .findFirst()
                         .<GroupEffect>map(
@@ -138,7 +140,7 @@ public record IdleVms(GroupObservation seen) {
                                         new PatchVm(
                                                 p.cluster(),
                                                 p.name(),
-                                                p.seen(),
+                                                p.observed(),
                                                 p.claim(),
                                                 p.power(),
                                                 p.tolerates(),
@@ -153,7 +155,7 @@ public record IdleVms(GroupObservation seen) {
      * {@code on} until the group starts it.
      */
     private boolean isSwitchedByOthers(Member member) {
-        boolean stoppedByUs = note(member, ApiGroups.POWER).equals(ON);
+        boolean stoppedByUs = annotation(member, ApiGroups.POWER).equals(ON);
         return ownership().lock().isEmpty()
                 && epoch(member) == ownership().epoch()
                 && !PowerSwitch.hasCrashed(member)
@@ -170,7 +172,7 @@ public record IdleVms(GroupObservation seen) {
                 && ownership().lock().isEmpty()
                 && counterparts(site, member)
                         .filter(twin -> twin.vm().isPresent())
-                        .filter(twin -> note(twin, ApiGroups.COPY_OF).isEmpty())
+                        .filter(twin -> annotation(twin, ApiGroups.COPY_OF).isEmpty())
                         .findAny()
                         .isEmpty();
     }
@@ -185,14 +187,14 @@ public record IdleVms(GroupObservation seen) {
             return true;
         }
         if (closed(site, member).isPresent()) {
-            return !notedLast(site, member).equals(ON);
+            return !recordedLast(site, member).equals(ON);
         }
-        String noted = note(member, ApiGroups.POWER);
-        return noted.isEmpty() ? epoch(member) == ownership().epoch() : noted.equals(OFF);
+        String recorded = annotation(member, ApiGroups.POWER);
+        return recorded.isEmpty() ? epoch(member) == ownership().epoch() : recorded.equals(OFF);
     }
 
-    private String notedLast(Site site, Member member) {
-        return note(closed(site, member).orElse(member), ApiGroups.POWER);
+    private String recordedLast(Site site, Member member) {
+        return annotation(closed(site, member).orElse(member), ApiGroups.POWER);
     }
 
     /**
@@ -205,19 +207,19 @@ public record IdleVms(GroupObservation seen) {
     }
 
     /** The pending annotation change for a VM at the active site. */
-    Optional<Power> toNoteHere(Site site, Member member) {
-        String noted = note(member, ApiGroups.POWER);
+    Optional<Power> toRecordHere(Site site, Member member) {
+        String recorded = annotation(member, ApiGroups.POWER);
         if (isFinished(site, member)) {
-            return noted.equals(FINISHED) && epoch(member) == ownership().epoch()
+            return recorded.equals(FINISHED) && epoch(member) == ownership().epoch()
                     ? Optional.empty()
                     : Optional.of(Power.KEPT_FINISHED);
         }
         if (!PowerSwitch.isOff(member)) {
-            return noted.isEmpty() && note(member, ApiGroups.MIGRATED_BY).isEmpty()
+            return recorded.isEmpty() && annotation(member, ApiGroups.MIGRATED_BY).isEmpty()
                     ? Optional.empty()
                     : Optional.of(Power.AS_BEFORE);
         }
-        return areOwned() && !(noted.equals(OFF) && epoch(member) == ownership().epoch())
+        return areOwned() && !(recorded.equals(OFF) && epoch(member) == ownership().epoch())
                 ? Optional.of(Power.KEPT_OFF)
                 : Optional.empty();
     }
@@ -240,10 +242,13 @@ public record IdleVms(GroupObservation seen) {
      * The change that a VM's annotations still need at a site where it may not run: the standby
      * site, or the active one if the VM was not recovered there.
      */
-    Optional<Power> toNoteElsewhere(Site here, Member member) {
+    Optional<Power> toRecordElsewhere(Site here, Member member) {
         Optional<Site> other =
-                seen.sites().stream()
-                        .filter(_ -> seen.activeSite().isPresent() && ownership().lock().isEmpty())
+                observed.sites().stream()
+                        .filter(
+                                _ ->
+                                        observed.activeSite().isPresent()
+                                                && ownership().lock().isEmpty())
                         .filter(site -> site.known() && !site.cluster().equals(here.cluster()))
                         .findFirst();
         Optional<Member> twin =
@@ -251,23 +256,23 @@ public record IdleVms(GroupObservation seen) {
         if (twin.isEmpty()) {
             return Optional.empty();
         }
-        String noted = note(member, ApiGroups.POWER);
+        String recorded = annotation(member, ApiGroups.POWER);
         if (isFinished(other.get(), twin.get())) {
-            return noted.equals(FINISHED) ? Optional.empty() : Optional.of(Power.KEPT_FINISHED);
+            return recorded.equals(FINISHED) ? Optional.empty() : Optional.of(Power.KEPT_FINISHED);
         }
         boolean off =
                 areOwned()
                         && PowerSwitch.isOff(twin.get())
-                        && !note(twin.get(), ApiGroups.POWER).equals(ON);
+                        && !annotation(twin.get(), ApiGroups.POWER).equals(ON);
         if (off) {
-            return noted.equals(OFF) ? Optional.empty() : Optional.of(Power.KEPT_OFF);
+            return recorded.equals(OFF) ? Optional.empty() : Optional.of(Power.KEPT_OFF);
         }
-        boolean outdated = noted.equals(FINISHED) || (areOwned() && noted.equals(OFF));
+        boolean outdated = recorded.equals(FINISHED) || (areOwned() && recorded.equals(OFF));
         return outdated ? Optional.of(Power.KEPT_ON) : Optional.empty();
     }
 
     private Stream<Member> counterparts(Site here, Member member) {
-        return seen.sites().stream()
+        return observed.sites().stream()
                 .filter(site -> !site.cluster().equals(here.cluster()))
                 .flatMap(site -> named(site, member).stream());
     }
@@ -277,7 +282,7 @@ public record IdleVms(GroupObservation seen) {
     }
 
     private Optional<FencingToken> claim(Member member) {
-        FencingToken ours = ownership().fencingToken(seen.deployment(), seen.group());
+        FencingToken ours = ownership().fencingToken(observed.deployment(), observed.group());
         return member.claim().filter(ours::sameGroup);
     }
 
@@ -286,10 +291,12 @@ public record IdleVms(GroupObservation seen) {
     }
 
     private Ownership ownership() {
-        return seen.ownership().map(ObservedOwnership::ownership).orElseGet(Ownership::unclaimed);
+        return observed.ownership()
+                .map(ObservedOwnership::ownership)
+                .orElseGet(Ownership::unclaimed);
     }
 
-    private static String note(Member member, String key) {
+    private static String annotation(Member member, String key) {
         return member.vm().map(vm -> vm.meta().annotations().getOrDefault(key, "")).orElse("");
     }
 }

@@ -14,20 +14,20 @@ import java.util.Optional;
  * VMs that were live-migrated to a cluster outside the deployment. KubeVirt stops such a VM on its
  * former cluster, where starting it again would run it twice.
  */
-public record MigratedVms(GroupObservation seen) {
+public record MigratedVms(GroupObservation observed) {
 
     boolean include(Member member) {
         // This runs for each VM in each decision, and streams would take most of the time of a
         // decision.
-        for (Site site : seen.sites()) {
-            if (site.member(member.name()).filter(MigratedVms::isNoted).isPresent()) {
+        for (Site site : observed.sites()) {
+            if (site.member(member.name()).filter(MigratedVms::isRecorded).isPresent()) {
                 return true;
             }
         }
         return false;
     }
 
-    static boolean isNoted(Member member) {
+    static boolean isRecorded(Member member) {
         return PowerSwitch.isOff(member)
                 && member.vm()
                         .filter(vm -> vm.meta().annotations().containsKey(ApiGroups.MIGRATED_BY))
@@ -36,9 +36,9 @@ public record MigratedVms(GroupObservation seen) {
 
     public Optional<Condition> condition() {
         List<String> away =
-                seen.sites().stream()
+                observed.sites().stream()
                         .flatMap(site -> site.members().stream())
-                        .filter(MigratedVms::isNoted)
+                        .filter(MigratedVms::isRecorded)
                         .map(Member::name)
                         .distinct()
                         .toList();

@@ -21,8 +21,8 @@ public record PowerNotice(String reason, String message) {
     private static final String STOPPED = "StoppedByProtectionGroup";
 
     public static boolean isDue(PatchVm patch) {
-        return (patch.power() == Power.START && !PowerSwitch.isRequested(patch.seen()))
-                || (patch.power() == Power.STOP && !patch.seen().halted());
+        return (patch.power() == Power.START && !PowerSwitch.isRequested(patch.observed()))
+                || (patch.power() == Power.STOP && !patch.observed().halted());
     }
 
     public static PowerNotice of(GroupObservation observed, PatchVm patch) {
@@ -50,9 +50,9 @@ public record PowerNotice(String reason, String message) {
                     "%s is failing over %s from %s to %s"
                             .formatted(
                                     failover.isEmpty() ? "a Failover" : failover, group, from, to);
-            case Owner.At(var holder) when !holder.equals(cluster) ->
+            case Owner.At(var activeSite) when !activeSite.equals(cluster) ->
                     "%s is active on %s and can run at only one site. To run it here, request a failover"
-                            .formatted(group, holder);
+                            .formatted(group, activeSite);
             case Owner.At _ when at.notRecoveredAt(cluster).contains(vm) ->
                     ("this VM was not recovered when %s failed over, and stays stopped until another"
                                     + " failover recovers it")

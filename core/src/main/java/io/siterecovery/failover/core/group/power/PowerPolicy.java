@@ -34,7 +34,8 @@ public final class PowerPolicy {
         FailoverStep step = observed.operation().map(Operation::step).orElse(FailoverStep.UNKNOWN);
         return switch (ownership.owner()) {
             case Owner.Unclaimed() -> PowerAction.LEAVE;
-            case Owner.At(var holder) when !holder.equals(site.cluster()) -> PowerAction.HOLD;
+            case Owner.At(var activeSite) when !activeSite.equals(site.cluster()) ->
+                    PowerAction.HOLD;
             case Owner.At _ when ownership.lock().isPresent() && taintsFirst(site, step) ->
                     PowerAction.LEAVE;
             // The failover that still holds the lock has transferred the group to this site, or
@@ -75,15 +76,16 @@ public final class PowerPolicy {
                 .orElse(PowerAction.LEAVE);
     }
 
-    private List<GroupEffect> onSite(Site site, PowerAction wish, Ownership ownership) {
+    private List<GroupEffect> onSite(Site site, PowerAction desired, Ownership ownership) {
         Set<String> left = ownership.notRecovered();
         PowerAction theirs =
-                left.isEmpty() ? wish : desiredPowerOfNotRecovered(site, wish, ownership);
-        if (theirs == wish) {
-            return siteActions.of(site, wish, ownership);
+                left.isEmpty() ? desired : desiredPowerOfNotRecovered(site, desired, ownership);
+        if (theirs == desired) {
+            return siteActions.of(site, desired, ownership);
         }
         List<GroupEffect> effects = new ArrayList<>();
-        effects.addAll(siteActions.of(site.with(m -> !left.contains(m.name())), wish, ownership));
+        effects.addAll(
+                siteActions.of(site.with(m -> !left.contains(m.name())), desired, ownership));
         effects.addAll(siteActions.of(site.with(m -> left.contains(m.name())), theirs, ownership));
         return effects;
     }
@@ -92,7 +94,8 @@ public final class PowerPolicy {
     private static PowerAction desiredPowerOfNotRecovered(
             Site site, PowerAction others, Ownership ownership) {
         return switch (ownership.owner()) {
-            case Owner.At(var holder) when holder.equals(site.cluster()) -> PowerAction.HOLD;
+            case Owner.At(var activeSite) when activeSite.equals(site.cluster()) ->
+                    PowerAction.HOLD;
             case Owner.At _ when ownership.lock().isPresent() -> PowerAction.YIELD;
             case Owner.At _, Owner.Moving _, Owner.Unclaimed _ -> others;
         };

@@ -19,26 +19,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reduces the observation of a group to what FailoverPolicy waits for at each site. */
-public record Sides(GroupObservation seen) {
+public record Sides(GroupObservation observed) {
 
     /** The state of a site in the form that decisions about a Failover use. */
     public Side of(Site site) {
-        WaitingVms waiting = PowerPolicy.waiting(seen, site);
-        MisplacedMembers misplaced = new MisplacedMembers(seen);
+        WaitingVms waiting = PowerPolicy.waiting(observed, site);
+        MisplacedMembers misplaced = new MisplacedMembers(observed);
         Map<String, Duration> timeouts = startTimeouts();
         // A failover does not wait for a VM added after its ownership transfer; that VM needs a new
         // Failover.
         Set<String> left =
-                seen.ownership()
+                observed.ownership()
                         .map(o -> o.ownership().notRecoveredAt(site.cluster()))
                         .orElse(Set.of());
         List<String> unproven =
-                seen.ownership().flatMap(o -> o.ownership().lock()).stream()
+                observed.ownership().flatMap(o -> o.ownership().lock()).stream()
                         .flatMap(_ -> misplaced.unverifiedAt(site.cluster()).stream())
                         .filter(vm -> !left.contains(vm))
                         .sorted()
                         .toList();
-        IdleVms resting = new IdleVms(seen);
+        IdleVms resting = new IdleVms(observed);
         return new Side(
                 site.known(),
                 site.members().stream()
@@ -62,7 +62,7 @@ public record Sides(GroupObservation seen) {
                                                         .map(d -> d.claim())
                                                         .toList()))
                         .toList(),
-                meant(site),
+                desiredPower(site),
                 false,
                 unproven,
                 site.closedNodes(),
@@ -71,11 +71,13 @@ public record Sides(GroupObservation seen) {
 
     /** The network policies that the group has at the other site, and lacks at this one. */
     public List<String> missingPolicies(ClusterId site) {
-        return new IncludedResources(seen, seen.otherThan(site)).missingPolicies();
+        return new IncludedResources(observed, observed.otherThan(site)).missingPolicies();
     }
 
-    private DesiredPower meant(Site site) {
-        return seen.specAt(site).filter(spec -> "stopped".equals(spec.desiredState())).isPresent()
+    private DesiredPower desiredPower(Site site) {
+        return observed.specAt(site)
+                        .filter(spec -> "stopped".equals(spec.desiredState()))
+                        .isPresent()
                 ? DesiredPower.STOPPED
                 : DesiredPower.RUNNING;
     }
@@ -83,7 +85,7 @@ public record Sides(GroupObservation seen) {
     /** Start timeouts of the VMs that have their own. */
     private Map<String, Duration> startTimeouts() {
         Map<String, Duration> timeouts = new HashMap<>();
-        for (ProtectionGroupSpec.Member member : seen.desiredMembers()) {
+        for (ProtectionGroupSpec.Member member : observed.desiredMembers()) {
             if (member.startTimeoutSeconds() != null) {
                 timeouts.put(member.name(), Duration.ofSeconds(member.startTimeoutSeconds()));
             }

@@ -60,10 +60,10 @@ final class SiteActions {
         this.idle = new IdleVms(observed);
     }
 
-    List<GroupEffect> of(Site site, PowerAction wish, Ownership ownership) {
+    List<GroupEffect> of(Site site, PowerAction desired, Ownership ownership) {
         FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
         List<GroupEffect> power =
-                switch (wish) {
+                switch (desired) {
                     case RUN -> run(withoutUnverified(site, ownership), claim);
                     case STOP ->
                             stop(
@@ -76,7 +76,7 @@ final class SiteActions {
                     case LEAVE -> List.of();
                 };
         // A second write to a VM would conflict with the one that starts or stops it.
-        return power.isEmpty() && wish != PowerAction.LEAVE && ownership.lock().isEmpty()
+        return power.isEmpty() && desired != PowerAction.LEAVE && ownership.lock().isEmpty()
                 ? RevisionPins.toRemove(observed, site, ours(site))
                 : power;
     }
@@ -106,7 +106,7 @@ final class SiteActions {
                 continue;
             }
             if (idle.includes(site, member)) {
-                idle.toNoteHere(site, member)
+                idle.toRecordHere(site, member)
                         .ifPresent(power -> effects.add(patch(site, member, claim, power)));
             } else if (PowerSwitch.isOff(member) && !vm.meta().deleting() && !waiting.has(member)) {
                 effects.add(
@@ -122,7 +122,7 @@ final class SiteActions {
             } else if (PowerSwitch.isStarted(member)
                     || (!PowerSwitch.isOff(member)
                             && !PowerSwitch.awaitsStart(member)
-                            && idle.toNoteHere(site, member).isPresent())) {
+                            && idle.toRecordHere(site, member).isPresent())) {
                 effects.add(patch(site, member, claim, Power.AS_BEFORE));
             } else if (!isUnder(member, claim)) {
                 // Also needed after a rollback: the new token makes a delayed stop from an older
@@ -188,7 +188,7 @@ final class SiteActions {
         effects.addAll(halt(site, claim, WaitingVms.NONE));
         for (Member member : ours(site)) {
             VirtualMachineFact vm = member.vm().orElseThrow();
-            idle.toNoteElsewhere(site, member)
+            idle.toRecordElsewhere(site, member)
                     .filter(_ -> vm.halted() && marked(member, claim))
                     .map(power -> patch(site, member, claim, power))
                     .ifPresent(effects::add);
@@ -243,9 +243,9 @@ final class SiteActions {
     }
 
     /** The VMs that are waiting because of the boot order, or for their old guests to stop. */
-    WaitingVms waiting(Site site, PowerAction wish) {
-        WaitingVms inOrder = waitingInOrder(site, wish);
-        return wish == PowerAction.RUN
+    WaitingVms waiting(Site site, PowerAction desired) {
+        WaitingVms inOrder = waitingInOrder(site, desired);
+        return desired == PowerAction.RUN
                 ? inOrder.andFor(
                         RemoteWriters.seenFrom(
                                 site.cluster(), observed.replication(), observed.now()),
@@ -257,15 +257,15 @@ final class SiteActions {
      * In an emergency and at the standby site, all VMs stop at once, because safety takes
      * precedence.
      */
-    private WaitingVms waitingInOrder(Site site, PowerAction wish) {
-        BootOrder order = observed.bootOrder();
-        if (order.isFlat()) {
+    private WaitingVms waitingInOrder(Site site, PowerAction desired) {
+        BootOrder bootOrder = observed.bootOrder();
+        if (bootOrder.isFlat()) {
             return WaitingVms.NONE;
         }
         boolean atOnce = observed.operation().filter(Operation::emergency).isPresent();
-        return switch (wish) {
-            case RUN -> WaitingVms.toStart(order, site, staysOff(site));
-            case STOP -> atOnce ? WaitingVms.NONE : WaitingVms.toStop(order, site);
+        return switch (desired) {
+            case RUN -> WaitingVms.toStart(bootOrder, site, staysOff(site));
+            case STOP -> atOnce ? WaitingVms.NONE : WaitingVms.toStop(bootOrder, site);
             case HOLD, CLOSE, YIELD, LEAVE -> WaitingVms.NONE;
         };
     }

@@ -27,16 +27,16 @@ public record WaitingVms(Map<String, Set<String>> turns) {
     /**
      * @param left VMs that are not to be started, so that no other VM waits for them
      */
-    static WaitingVms toStart(BootOrder order, Site site, Set<String> left) {
-        Set<String> ready = all(site, m -> m.ready(order.asksGuestAgent(m.name())));
+    static WaitingVms toStart(BootOrder bootOrder, Site site, Set<String> left) {
+        Set<String> ready = all(site, m -> m.ready(bootOrder.asksGuestAgent(m.name())));
         ready.addAll(left);
-        return of(order.waitingToStart(ready::contains), all(site, PowerSwitch::isOff));
+        return of(bootOrder.waitingToStart(ready::contains), all(site, PowerSwitch::isOff));
     }
 
-    static WaitingVms toStop(BootOrder order, Site site) {
+    static WaitingVms toStop(BootOrder bootOrder, Site site) {
         Set<String> up = all(site, WaitingVms::isStillToStop);
         return of(
-                order.waitingToStop(vm -> !up.contains(vm)),
+                bootOrder.waitingToStop(vm -> !up.contains(vm)),
                 all(site, m -> m.vm().isPresent() && !m.halted()));
     }
 

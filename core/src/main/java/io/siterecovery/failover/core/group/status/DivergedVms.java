@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Difference;
+import io.siterecovery.failover.core.proof.BlockDifference;
 import io.siterecovery.failover.core.proof.Divergence;
 import io.siterecovery.failover.core.proof.SplitBrainRepair;
 import io.siterecovery.failover.core.proof.StuckReplicas;
@@ -22,7 +22,7 @@ public final class DivergedVms {
 
     private final GroupObservation observed;
     private final Optional<SplitBrainRepair> repair;
-    private final List<Difference> differences;
+    private final List<BlockDifference> differences;
 
     public DivergedVms(GroupObservation observed) {
         this.observed = observed;
@@ -45,14 +45,14 @@ public final class DivergedVms {
     /**
      * Empty while replicas are StandAlone, so that a user approves one kind of repair at a time.
      */
-    List<Difference> differences() {
+    List<BlockDifference> differences() {
         return differences;
     }
 
     /** Null if nothing has diverged, or DRBD has not reported how much. */
     public @Nullable Long totalBytes() {
         if (!differences.isEmpty()) {
-            return differences.stream().mapToLong(Difference::bytes).sum();
+            return differences.stream().mapToLong(BlockDifference::bytes).sum();
         }
         return repair.map(SplitBrainRepair::diverged)
                 .filter(disks -> !disks.isEmpty())
@@ -65,7 +65,7 @@ public final class DivergedVms {
                         repair.stream()
                                 .flatMap(found -> found.diverged().stream())
                                 .map(DivergedVms::resource),
-                        differences.stream().map(Difference::resource))
+                        differences.stream().map(BlockDifference::resource))
                 .anyMatch(resource::equals);
     }
 
@@ -104,7 +104,7 @@ public final class DivergedVms {
     }
 
     private Optional<DivergedData> differing(String vm) {
-        List<Difference> links =
+        List<BlockDifference> links =
                 differences.stream()
                         .filter(d -> observed.replication().vmsOf(d.resource()).contains(vm))
                         .toList();
@@ -114,9 +114,9 @@ public final class DivergedVms {
         return Optional.of(
                 ProtectionGroupStatusDivergedDataBuilder.builder()
                         .cluster(links.getFirst().site().map(ClusterId::name).orElse("unknown"))
-                        .bytes(links.stream().mapToLong(Difference::bytes).sum())
+                        .bytes(links.stream().mapToLong(BlockDifference::bytes).sum())
                         .nodes(links.stream().map(d -> d.replica().name()).distinct().toList())
-                        .ids(links.stream().map(Difference::id).toList())
+                        .ids(links.stream().map(BlockDifference::id).toList())
                         .build());
     }
 

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * Nothing else shows the damage, so the condition stays until the VM is restarted, and the record
  * stays for good.
  */
-record DoubleRuns(GroupObservation seen) {
+record DoubleRuns(GroupObservation observed) {
 
     private static final String REASON = "RanAtBothSites";
     private static final String ADVICE =
@@ -30,7 +30,7 @@ record DoubleRuns(GroupObservation seen) {
 
     /** The last double run of each VM that has had one. */
     Map<String, DoubleRun> all() {
-        Map<String, DoubleRun> runs = new StoredIncidents(seen).doubleRuns();
+        Map<String, DoubleRun> runs = new StoredIncidents(observed).doubleRuns();
         runs.replaceAll(
                 (vm, run) ->
                         new DoubleRun(run.at(), run.restarted() || wasRestarted(vm, run.at())));
@@ -38,7 +38,7 @@ record DoubleRuns(GroupObservation seen) {
                         vm ->
                                 runs.merge(
                                         vm,
-                                        new DoubleRun(seen.now(), false),
+                                        new DoubleRun(observed.now(), false),
                                         (old, fresh) -> old.restarted() ? fresh : old));
         return runs;
     }
@@ -63,7 +63,7 @@ record DoubleRuns(GroupObservation seen) {
         Set<String> vms = new TreeSet<>();
         active().ifPresent(
                         active ->
-                                seen.sites().stream()
+                                observed.sites().stream()
                                         .filter(site -> !site.cluster().equals(active.cluster()))
                                         .filter(Site::known)
                                         .forEach(
@@ -92,10 +92,10 @@ record DoubleRuns(GroupObservation seen) {
                 .filter(
                         here ->
                                 here.power() == Power.UP
-                                        && EmergencyAftermath.canWrite(seen, active, here))
+                                        && EmergencyAftermath.canWrite(observed, active, here))
                 .filter(
                         here ->
-                                EmergencyAftermath.canWrite(seen, standby, there)
+                                EmergencyAftermath.canWrite(observed, standby, there)
                                         || startOf(there).isAfter(startOf(here)))
                 .isPresent();
     }
@@ -113,9 +113,9 @@ record DoubleRuns(GroupObservation seen) {
     }
 
     private Optional<Site> active() {
-        return seen.frozenBy().isPresent()
+        return observed.frozenBy().isPresent()
                 ? Optional.empty()
-                : seen.activeSite().flatMap(seen::site).filter(Site::known);
+                : observed.activeSite().flatMap(observed::site).filter(Site::known);
     }
 
     private static Optional<Member> member(Site site, String vm) {

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
-import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
@@ -33,8 +33,8 @@ public final class DryRunForecast {
     private final GroupObservation group;
     private final Site source;
     private final Site target;
-    private final Optional<FailoverPlan> requested;
-    private final Optional<FailoverPlan> confirmed;
+    private final Optional<AcceptedFailover> requested;
+    private final Optional<AcceptedFailover> confirmed;
 
     /** By VM. An emergency with a reachable source needs less than one with a lost source. */
     private final Map<String, String> ifSourceIsLost;
@@ -43,8 +43,8 @@ public final class DryRunForecast {
             GroupObservation group,
             Site source,
             Site target,
-            Optional<FailoverPlan> requested,
-            Optional<FailoverPlan> confirmed) {
+            Optional<AcceptedFailover> requested,
+            Optional<AcceptedFailover> confirmed) {
         this.group = group;
         this.source = source;
         this.target = target;
@@ -52,7 +52,7 @@ public final class DryRunForecast {
         this.confirmed = confirmed;
         this.ifSourceIsLost =
                 source.reachable()
-                                && confirmed.filter(FailoverPlan::isEmergency).isPresent()
+                                && confirmed.filter(AcceptedFailover::isEmergency).isPresent()
                                 && group.activeSite().filter(source.cluster()::equals).isPresent()
                         ? SiteLossOutlook.of(group).map(SiteLossOutlook::caveats).orElse(Map.of())
                         : Map.of();
@@ -63,7 +63,7 @@ public final class DryRunForecast {
      * @return empty if the request names no site of the deployment
      */
     public static Optional<DryRunForecast> of(
-            FailoverRequest order,
+            FailoverRequest request,
             Preflight.Observed observed,
             FailoverState result,
             GroupObservation group) {
@@ -74,14 +74,15 @@ public final class DryRunForecast {
                                 group.sites().stream()
                                         .filter(s -> !s.cluster().equals(to.cluster()))
                                         .findFirst());
-        Optional<FailoverPlan> requested = plan(result);
-        boolean complete = requested.filter(plan -> plan.notRecovered().isEmpty()).isPresent();
+        Optional<AcceptedFailover> requested = accepted(result);
+        boolean complete =
+                requested.filter(accepted -> accepted.notRecovered().isEmpty()).isPresent();
         // The dry run has ended, so the second evaluation waits for nothing either.
         Pending expired = new Pending(observed.now().minusSeconds(1));
-        Optional<FailoverPlan> confirmed =
-                complete || !order.isEmergency() || order.isForced()
+        Optional<AcceptedFailover> confirmed =
+                complete || !request.isEmergency() || request.isForced()
                         ? requested
-                        : plan(Preflight.evaluate(expired, forced(order), observed))
+                        : accepted(Preflight.evaluate(expired, forced(request), observed))
                                 .or(() -> requested);
         return source.map(
                 from ->
@@ -89,32 +90,34 @@ public final class DryRunForecast {
                                 group, from, target.orElseThrow(), requested, confirmed));
     }
 
-    private static FailoverRequest forced(FailoverRequest order) {
-        FailoverSpec spec = order.spec();
+    private static FailoverRequest forced(FailoverRequest request) {
+        FailoverSpec spec = request.spec();
         return new FailoverRequest(
-                order.uid(),
-                order.name(),
-                order.origin(),
-                order.originName(),
-                order.requestedAt(),
+                request.uid(),
+                request.name(),
+                request.origin(),
+                request.originName(),
+                request.requestedAt(),
                 FailoverSpecBuilder.builder(spec)
                         .force(true)
                         .dryRun(true)
                         .reprotect(null)
                         .hold(null)
                         .build(),
-                order.restored());
+                request.restored());
     }
 
-    private static Optional<FailoverPlan> plan(FailoverState state) {
-        return state instanceof DryRunPassed(var plan, _) ? Optional.of(plan) : Optional.empty();
+    private static Optional<AcceptedFailover> accepted(FailoverState state) {
+        return state instanceof DryRunPassed(var accepted, _)
+                ? Optional.of(accepted)
+                : Optional.empty();
     }
 
     /**
      * The plan that includes the VMs that need confirmation. The reported data loss is that of this
      * plan, because the user confirms on the basis of it.
      */
-    public Optional<FailoverPlan> widestPlan() {
+    public Optional<AcceptedFailover> widestPlan() {
         return confirmed;
     }
 
@@ -171,12 +174,12 @@ public final class DryRunForecast {
         return takes(confirmed, vm) ? Forecast.NEEDS_CONFIRMATION : Forecast.BLOCKED;
     }
 
-    private static boolean takes(Optional<FailoverPlan> plan, String vm) {
-        return plan.isPresent() && whySkipped(plan, vm).isEmpty();
+    private static boolean takes(Optional<AcceptedFailover> accepted, String vm) {
+        return accepted.isPresent() && whySkipped(accepted, vm).isEmpty();
     }
 
-    private static Optional<String> whySkipped(Optional<FailoverPlan> plan, String vm) {
-        return plan.stream()
+    private static Optional<String> whySkipped(Optional<AcceptedFailover> accepted, String vm) {
+        return accepted.stream()
                 .flatMap(one -> one.notRecovered().stream())
                 .filter(left -> left.vm().equals(vm))
                 .map(NotRecovered::why)

@@ -12,7 +12,7 @@ import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Difference;
+import io.siterecovery.failover.core.proof.BlockDifference;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.Freshness;
@@ -84,9 +84,9 @@ final class EmergencyAftermath {
                 : condition(REPROTECTING, "False", "NotSyncing", overwriteWarning());
     }
 
-    private String differing(List<Difference> differences) {
-        List<DrbdCommand> commands = differences.stream().map(Difference::resync).toList();
-        Difference first = differences.getFirst();
+    private String differing(List<BlockDifference> differences) {
+        List<DrbdCommand> commands = differences.stream().map(BlockDifference::resync).toList();
+        BlockDifference first = differences.getFirst();
         return "%s: %s differ between %s, where the VM runs, and %s%s. Either copy may be corrupt, so check both nodes' disks (%s). To keep the VM's copy and overwrite the other, run %s"
                 .formatted(
                         observed.replication().disksOf(first.resource()),
@@ -229,14 +229,14 @@ final class EmergencyAftermath {
      * running, so DRBD has to confirm it.
      */
     static Map<String, String> runningElsewhere(GroupObservation observed) {
-        Optional<ClusterId> holder = observed.activeSite();
-        if (holder.isEmpty() || isFrozen(observed)) {
+        Optional<ClusterId> activeSite = observed.activeSite();
+        if (activeSite.isEmpty() || isFrozen(observed)) {
             return Map.of();
         }
         MisplacedMembers misplaced = new MisplacedMembers(observed);
         Map<String, String> running = new TreeMap<>();
         for (Site site : observed.sites()) {
-            if (!site.cluster().equals(holder.get()) && site.known()) {
+            if (!site.cluster().equals(activeSite.get()) && site.known()) {
                 site.members().stream()
                         .filter(m -> m.power() == Power.UP && m.takenBy().isEmpty())
                         .filter(m -> !misplaced.includes(site, m))

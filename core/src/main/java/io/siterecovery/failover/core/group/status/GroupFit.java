@@ -35,7 +35,7 @@ public record GroupFit(GroupObservation observed) {
         boolean current =
                 found.site().filter(target::equals).isPresent()
                         && SyncDirection.of(observed)
-                                .filter(way -> way.to().equals(target))
+                                .filter(direction -> direction.to().equals(target))
                                 .isPresent();
         return check(
                 target,

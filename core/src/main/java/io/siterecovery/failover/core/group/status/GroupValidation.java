@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.status;
 
-
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
@@ -68,14 +67,14 @@ final class GroupValidation {
                 observed.ownership()
                         .map(o -> o.ownership().owner() instanceof Owner.Unclaimed)
                         .orElse(true);
-        boolean wishedRunning = observed.definition().filter(d -> !d.desiresStopped()).isPresent();
+        boolean desiredRunning = observed.definition().filter(d -> !d.desiresStopped()).isPresent();
         Optional<String> refused =
                 unclaimed ? observed.restrictions().refusesProtection() : Optional.empty();
         return primary
                 ? Validation.asPrimary(
                                 site,
                                 member ->
-                                        wishedRunning
+                                        desiredRunning
                                                 && (unclaimed
                                                         ? !ActiveSiteSelection.wasOwned(observed)
                                                                 && member.power() == Power.DOWN
@@ -97,9 +96,10 @@ final class GroupValidation {
      * the site where its VMs run.
      */
     Optional<Site> activeSite() {
-        Optional<ClusterId> holder =
+        Optional<ClusterId> activeSite =
                 observed.ownership().flatMap(o -> o.ownership().owner().home());
-        return holder.or(() -> ActiveSiteSelection.select(observed))
+        return activeSite
+                .or(() -> ActiveSiteSelection.select(observed))
                 .or(() -> observed.definition().flatMap(Definition::at))
                 .or(
                         () ->

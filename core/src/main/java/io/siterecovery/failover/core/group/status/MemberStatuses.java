@@ -149,7 +149,7 @@ final class MemberStatuses {
                 .or(
                         () ->
                                 member.vm()
-                                        .filter(vm -> isUnderWay(member, vm))
+                                        .filter(vm -> isInProgress(member, vm))
                                         .map(VirtualMachineFact::printableStatus)
                                         .filter(p -> !p.equals(state)))
                 .or(
@@ -162,7 +162,7 @@ final class MemberStatuses {
     }
 
     /** Whether the VM is starting or stopping, or is down although it has to run. */
-    private static boolean isUnderWay(Member member, VirtualMachineFact vm) {
+    private static boolean isInProgress(Member member, VirtualMachineFact vm) {
         return switch (member.power()) {
             case UP -> false;
             case BETWEEN -> true;

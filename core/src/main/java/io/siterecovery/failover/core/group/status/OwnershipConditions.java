@@ -117,12 +117,12 @@ record OwnershipConditions(GroupObservation observed) {
 
     /** Whether the standby site is prevented from starting the group's VMs. */
     Optional<Condition> fenced() {
-        Optional<ClusterId> holder = observed.activeSite();
-        if (holder.isEmpty()) {
+        Optional<ClusterId> activeSite = observed.activeSite();
+        if (activeSite.isEmpty()) {
             return Optional.empty();
         }
         return observed.sites().stream()
-                .filter(s -> !s.cluster().equals(holder.get()))
+                .filter(s -> !s.cluster().equals(activeSite.get()))
                 .findFirst()
                 .map(this::fenced);
     }

@@ -44,11 +44,11 @@ record ReadinessConditions(
     private static final String SYNCED = ConditionType.SYNCED.type();
 
     /**
-     * @param ordered returns the preflight input for a failover to the given site
+     * @param requested returns the preflight input for a failover to the given site
      */
-    Condition ready(Function<ClusterId, ObservedGroup> ordered) {
-        Optional<ClusterId> holder = observed.activeSite();
-        Optional<ClusterId> other = holder.flatMap(this::otherThan);
+    Condition ready(Function<ClusterId, ObservedGroup> requested) {
+        Optional<ClusterId> activeSite = observed.activeSite();
+        Optional<ClusterId> other = activeSite.flatMap(this::otherThan);
         if (other.isEmpty()) {
             return condition(READY, "False", "NoHolder", withoutActiveSite());
         }
@@ -61,8 +61,8 @@ record ReadinessConditions(
                     "InOperation",
                     "Failover " + lock.get().failover() + " is in progress");
         }
-        ObservedGroup group = ordered.apply(other.get());
-        Readiness readiness = Readiness.of(observed.group(), group, holder.get(), other.get());
+        ObservedGroup group = requested.apply(other.get());
+        Readiness readiness = Readiness.of(observed.group(), group, activeSite.get(), other.get());
         if (!readiness.blockers().isEmpty()) {
             return withFindings("False", Readiness.combine(readiness.blockers()));
         }
@@ -79,10 +79,10 @@ record ReadinessConditions(
                 .orElse("the group has no active site; see the Owned condition");
     }
 
-    private Optional<ClusterId> otherThan(ClusterId holder) {
+    private Optional<ClusterId> otherThan(ClusterId activeSite) {
         return observed.sites().stream()
                 .map(GroupObservation.Site::cluster)
-                .filter(site -> !site.equals(holder))
+                .filter(site -> !site.equals(activeSite))
                 .findFirst();
     }
 

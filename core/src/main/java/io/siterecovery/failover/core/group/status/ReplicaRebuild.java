@@ -302,9 +302,9 @@ public final class ReplicaRebuild {
 
     private boolean isReporting(Host host) {
         return isPlain(host.node())
-                && host.heartbeat() instanceof Heartbeat.Received heard
-                && heard.complete()
-                && Freshness.REPORT.isAlive(heard.appendedAt(), observed.now());
+                && host.heartbeat() instanceof Heartbeat.Received heartbeat
+                && heartbeat.complete()
+                && Freshness.REPORT.isAlive(heartbeat.appendedAt(), observed.now());
     }
 
     private static boolean isUpToDate(NodeReport report, GroupVolume volume) {

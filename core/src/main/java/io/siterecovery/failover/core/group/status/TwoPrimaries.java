@@ -27,11 +27,14 @@ final class TwoPrimaries {
     static List<String> remarks(GroupObservation observed) {
         return observed.activeSite().stream()
                 .flatMap(
-                        holder ->
+                        activeSite ->
                                 observed.sites().stream()
-                                        .filter(site -> !site.cluster().equals(holder))
+                                        .filter(site -> !site.cluster().equals(activeSite))
                                         .filter(TwoPrimaries::isFencedReactively)
-                                        .flatMap(site -> remark(observed, holder, site).stream()))
+                                        .flatMap(
+                                                site ->
+                                                        remark(observed, activeSite, site)
+                                                                .stream()))
                 .toList();
     }
 
@@ -40,10 +43,10 @@ final class TwoPrimaries {
     }
 
     private static Optional<String> remark(
-            GroupObservation observed, ClusterId holder, Site other) {
+            GroupObservation observed, ClusterId activeSite, Site other) {
         TreeSet<String> claims = new TreeSet<>();
         for (GroupVolume volume : observed.replication().volumes()) {
-            if (volume.resource().filter(r -> allows(observed, r, holder, other)).isPresent()) {
+            if (volume.resource().filter(r -> allows(observed, r, activeSite, other)).isPresent()) {
                 claims.add(volume.pvc());
             }
         }
@@ -56,12 +59,12 @@ final class TwoPrimaries {
     }
 
     private static boolean allows(
-            GroupObservation observed, String resource, ClusterId holder, Site other) {
+            GroupObservation observed, String resource, ClusterId activeSite, Site other) {
         Set<String> there =
                 observed.replication().reportsOf(resource, other.cluster()).stream()
                         .map(NodeReport::node)
                         .collect(Collectors.toSet());
-        return observed.replication().reportsOf(resource, holder).stream()
+        return observed.replication().reportsOf(resource, activeSite).stream()
                 .filter(r -> r.isCurrentAt(observed.now(), Freshness.REPORT))
                 .flatMap(r -> r.state().peers().stream())
                 .filter(peer -> there.contains(peer.name()))
