@@ -11,12 +11,7 @@ import java.nio.charset.StandardCharsets;
 /** Serves {@code /metrics} in Prometheus format. One counter does not justify a metrics library. */
 final class MetricsServer {
 
-    private static final String PAGE =
-            """
-            # HELP site_recovery_operator_reconcile_failures_total Reconciles that ended with an exception.
-            # TYPE site_recovery_operator_reconcile_failures_total counter
-            site_recovery_operator_reconcile_failures_total %s
-            """;
+    private static final String FAILURES = "site_recovery_operator_reconcile_failures_total";
 
     private static final int MAX_CONNECTIONS = 32;
     private static final int MAX_REQUEST_SECONDS = 10;
@@ -43,7 +38,14 @@ final class MetricsServer {
     private static void respond(HttpExchange exchange, ReconcileFailures failures)
             throws IOException {
         try (exchange) {
-            byte[] body = PAGE.formatted(failures.count()).getBytes(StandardCharsets.UTF_8);
+            String page =
+                    """
+                    # HELP %1$s Reconciles that ended with an exception.
+                    # TYPE %1$s counter
+                    %1$s %2$s
+                    """
+                            .formatted(FAILURES, failures.count());
+            byte[] body = page.getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
             exchange.sendResponseHeaders(HTTP_OK, body.length);
             exchange.getResponseBody().write(body);
