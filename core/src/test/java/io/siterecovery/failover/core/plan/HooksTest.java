@@ -262,6 +262,30 @@ class HooksTest extends RunScene {
     }
 
     @Test
+    void a_webhook_meets_the_restricted_profile_and_gets_the_ca_of_its_secret() {
+        extras = ",'verify':[{'name':'check','http':{'secret':'shop/pager'}}]";
+        recoverData();
+        end(WEB, "Completed");
+
+        JsonNode pod =
+                new HookJob(run, started.getFirst())
+                        .webhook(new HookJob.Platform("image", "", false))
+                        .at("/spec/template/spec");
+
+        assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
+        assertThat(pod.at("/securityContext/seccompProfile/type").asText())
+                .isEqualTo("RuntimeDefault");
+        JsonNode container = pod.at("/containers/0");
+        assertThat(container.at("/securityContext/allowPrivilegeEscalation").asBoolean(true))
+                .isFalse();
+        assertThat(container.at("/securityContext/capabilities/drop")).isEqualTo(json("['ALL']"));
+        assertThat(container.path("env"))
+                .contains(
+                        json(
+                                "{'name':'HOOK_CA','valueFrom':{'secretKeyRef':{'name':'pager','key':'ca.crt','optional':true}}}"));
+    }
+
+    @Test
     void a_probe_has_time_to_start_a_label_for_policies_and_no_sidecar() {
         extras = VERIFY.replace("'name':'check'", "'name':'check','timeoutSeconds':10");
         recoverData();
