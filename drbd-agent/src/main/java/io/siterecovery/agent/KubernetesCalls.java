@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
 import io.siterecovery.common.Pem;
-import io.siterecovery.common.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -217,7 +216,7 @@ final class KubernetesCalls {
     }
 
     private static String read(Path file) throws IOException {
-        return SavedText.decode(Files.readAllBytes(file));
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 
     private static JsonNode json(byte[] body) {

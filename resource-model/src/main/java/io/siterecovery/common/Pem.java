@@ -81,8 +81,9 @@ public final class Pem {
         return store;
     }
 
+    /** Each character is one byte, so a DER file that was read as Latin-1 works too. */
     private static InputStream stream(String pem) {
-        return new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8));
+        return new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private Pem() {}
