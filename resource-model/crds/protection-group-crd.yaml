@@ -120,6 +120,9 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 86400
+                    stopOnJoin:
+                      description: "Lets a stopped group shut this VM down when you add it. By default, a running VM stays unprotected until you stop it or start the group."
+                      type: boolean
                   required:
                   - name
                 minItems: 1
