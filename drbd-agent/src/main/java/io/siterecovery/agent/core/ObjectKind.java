@@ -3,7 +3,6 @@ package io.siterecovery.agent.core;
 import static io.siterecovery.agent.core.Key.*;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -82,9 +81,5 @@ public enum ObjectKind {
 
     @Nullable Key key(String word) {
         return keys.get(word);
-    }
-
-    List<Key> keys() {
-        return List.copyOf(keys.values());
     }
 }

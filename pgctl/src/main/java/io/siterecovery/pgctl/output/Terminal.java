@@ -87,10 +87,6 @@ public final class Terminal {
         return redraws;
     }
 
-    public int width() {
-        return width;
-    }
-
     /** Prints one line without wrapping it. Control characters and line breaks are escaped. */
     public void println(String line) {
         print(out, Printable.line(line));

@@ -86,18 +86,10 @@ public final class Overview {
         return groups;
     }
 
-    List<OpenFailover> openFailovers() {
-        return openFailovers;
-    }
-
     public Optional<OpenFailover> openFailover(Group group) {
         return openFailovers.stream()
                 .filter(failover -> failover.group().equals(group.groupName()))
                 .findFirst();
-    }
-
-    boolean isFailingOver(Group group) {
-        return group.isInFailover() || openFailover(group).isPresent();
     }
 
     /** The deployment of a group; empty if the user may not read it, or it is ambiguous. */

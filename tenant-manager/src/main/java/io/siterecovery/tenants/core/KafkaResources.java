@@ -205,10 +205,6 @@ public record KafkaResources(List<Topic> topics, List<Acl> acls, List<Quota> quo
         String word() {
             return name().toLowerCase(Locale.ROOT);
         }
-
-        public Slot other() {
-            return this == A ? B : A;
-        }
     }
 
     private static Topic topic(TenantTopic topic, String deployment) {

@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
-import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -82,11 +81,6 @@ public record Readiness(List<Refusal> blockers, List<Refusal> notYet) {
     static boolean isReachable(ObservedGroup at, ClusterId site) {
         Side side = at.sides().get(site);
         return side != null && side.reachable();
-    }
-
-    static List<Vm> vms(ObservedGroup at, ClusterId site) {
-        Side side = at.sides().get(site);
-        return side == null ? List.of() : side.vms();
     }
 
     /** For a target on which no VM can be started now. */

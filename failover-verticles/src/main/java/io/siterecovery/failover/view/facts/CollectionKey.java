@@ -8,8 +8,4 @@ public record CollectionKey(String cluster, String kind, String namespace) {
     static CollectionKey of(FactKey key) {
         return new CollectionKey(key.cluster(), key.kind(), key.namespace());
     }
-
-    FactKey key(String name) {
-        return new FactKey(cluster, kind, namespace, name);
-    }
 }
