@@ -278,7 +278,8 @@ class HooksTest extends RunScene {
         JsonNode container = pod.at("/containers/0");
         assertThat(container.at("/securityContext/allowPrivilegeEscalation").asBoolean(true))
                 .isFalse();
-        assertThat(container.at("/securityContext/capabilities/drop")).isEqualTo(json("['ALL']"));
+        assertThat(container.at("/securityContext/capabilities"))
+                .isEqualTo(json("{'drop':['ALL']}"));
         assertThat(container.path("env"))
                 .contains(
                         json(
