@@ -1,4 +1,4 @@
-import type { Condition, Fact, Located } from '../api/types';
+import type { Condition, Fact, Kind, Located } from '../api/types';
 import type { Finding } from './finding';
 import type { Risk } from './loss';
 
@@ -35,19 +35,13 @@ export interface GroupSummary {
   conditions?: Record<string, Omit<Condition, 'type'>>;
 }
 
-interface Objects {
+type Facts = { [K in Exclude<Kind, 'ProtectionGroup'>]: Fact<K> };
+
+interface Objects extends Facts {
   Cluster: { reachable?: boolean };
   Node: { ready?: boolean; unschedulable?: boolean; taints?: string[] };
   VirtualMachine: { printableStatus?: string; unprotectable?: string[] };
   ProtectionGroup: GroupSummary;
-  ProtectionZone: Fact<'ProtectionZone'>;
-  ProtectionRequest: Fact<'ProtectionRequest'>;
-  DRBDReplicationPolicy: Fact<'DRBDReplicationPolicy'>;
-  Failover: Fact<'Failover'>;
-  TestFailover: Fact<'TestFailover'>;
-  RecoveryPlan: Fact<'RecoveryPlan'>;
-  RecoveryRun: Fact<'RecoveryRun'>;
-  RecoveryDecision: Fact<'RecoveryDecision'>;
 }
 
 export type Resource<K extends keyof Objects> = Located<Objects[K]>;

@@ -2,6 +2,7 @@ package io.siterecovery.sitemanager;
 
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.crd.Crd;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reduces an object to the fields that the console displays, so that a page with 1,000 groups loads
@@ -19,20 +21,16 @@ final class ConsoleObject {
     /** A Failover on a workload cluster is a request. Its operation is on the quorum cluster. */
     static final String QUORUM = "quorum";
 
+    /** Kinds that are as numerous as groups or disks, and that no page needs. */
+    private static final Set<Crd> OMITTED = Set.of(Crd.GROUP_OWNERSHIP, Crd.DRBD_VOLUME);
+
     private static final Set<String> KINDS =
-            Set.of(
-                    "Cluster",
-                    "DRBDReplicationPolicy",
-                    "Failover",
-                    "Node",
-                    "ProtectionGroup",
-                    "ProtectionRequest",
-                    "ProtectionZone",
-                    "RecoveryDecision",
-                    "RecoveryPlan",
-                    "RecoveryRun",
-                    "TestFailover",
-                    "VirtualMachine");
+            Stream.concat(
+                            Stream.of("Cluster", "Node", "VirtualMachine"),
+                            Crd.ALL.stream()
+                                    .filter(crd -> !OMITTED.contains(crd))
+                                    .map(crd -> crd.kind().kind()))
+                    .collect(Collectors.toUnmodifiableSet());
 
     private static final List<String> ANNOTATIONS = List.of("siterecovery.trilio.io/cordoned");
 
