@@ -132,7 +132,7 @@ public final class TenantWork {
         Tenant tenant = ports.tenant();
         runtime = new TenantRuntime(ports, executor, jitter);
         policies = new FencePolicies(tenant);
-        views = new GroupViews(view, tenant, policies::isEnforced, this::findings);
+        views = new GroupViews(view, tenant, policies::isEnforced, this::syncProblems);
         ownerships = new OwnershipStore(ports.quorum(), tenant.namespace(), view);
         DeploymentServices services =
                 new DeploymentServices(
@@ -266,8 +266,8 @@ public final class TenantWork {
         executor.after(ONE_SECOND, work);
     }
 
-    private SyncResult findings(GroupId group) {
-        return definitions.findings(group);
+    private SyncResult syncProblems(GroupId group) {
+        return definitions.problems(group);
     }
 
     private List<KubernetesApi> sites() {

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 
 /**
  * Syncs each group's resources to its standby site. Objects are read only when a fact shows that
- * one of the pair has changed. Findings are cached and reported in the group's status.
+ * one of the pair has changed. Problems are cached and reported in the group's status.
  */
 public final class Definitions implements Capability {
 
@@ -62,13 +62,13 @@ public final class Definitions implements Capability {
     private final Map<GroupId, SyncCache> caches = new HashMap<>();
     private final Map<GroupId, SyncCache> reverseCaches = new HashMap<>();
     private final Map<GroupId, SyncCache> failoverCaches = new HashMap<>();
-    private final Map<GroupId, SyncResult> findings = new HashMap<>();
+    private final Map<GroupId, SyncResult> problems = new HashMap<>();
 
     /** For groups whose standby VMs lack a disk, the replicated volumes at their last pass. */
     private final Map<GroupId, List<GroupVolume>> awaitingDisks = new HashMap<>();
 
     /**
-     * @param onFindingsChanged called when the findings of a group have changed
+     * @param onFindingsChanged called when the problems of a group have changed
      * @param guarded whether the start guard covers a group, which must precede its sync
      */
     public Definitions(
@@ -99,7 +99,7 @@ public final class Definitions implements Capability {
         batch.redefined().forEach(queue::enqueue);
         if (batch.changes().stream().anyMatch(Change.GroupSpec.class::isInstance)) {
             // A policy that is held back may have waited for another group to include policies.
-            findings.keySet().stream()
+            problems.keySet().stream()
                     .filter(this::lacksPolicy)
                     .sorted(Comparator.comparing(GroupId::toString))
                     .forEach(queue::enqueue);
@@ -108,7 +108,7 @@ public final class Definitions implements Capability {
     }
 
     private boolean lacksPolicy(GroupId group) {
-        return findings(group).findings().stream()
+        return problems(group).problems().stream()
                 .anyMatch(
                         problem ->
                                 problem instanceof SyncProblem.Missing
@@ -138,17 +138,12 @@ public final class Definitions implements Capability {
         }
     }
 
-    @Override
-    public void close() {
-        queue.close();
-    }
-
     public boolean isSyncing(GroupId group) {
         return queue.isRunning(group);
     }
 
-    public SyncResult findings(GroupId group) {
-        return findings.getOrDefault(group, SyncResult.NONE);
+    public SyncResult problems(GroupId group) {
+        return problems.getOrDefault(group, SyncResult.NONE);
     }
 
     private Optional<Instant> reconcile(GroupId group) {
@@ -164,7 +159,7 @@ public final class Definitions implements Capability {
             if (observed.definition().isEmpty()) {
                 caches.remove(group);
                 reverseCaches.remove(group);
-                findings.remove(group);
+                problems.remove(group);
                 companions.forget(group);
             }
             return Optional.empty();
@@ -174,8 +169,8 @@ public final class Definitions implements Capability {
         }
         Optional<SyncProblem> noNamespace = namespaces.ensure(observed, direction.get());
         if (noNamespace.isEmpty()
-                && findings(group).findings().stream()
-                        .anyMatch(finding -> finding.id().kind().equals(ResourceKind.NAMESPACE))) {
+                && problems(group).problems().stream()
+                        .anyMatch(problem -> problem.id().kind().equals(ResourceKind.NAMESPACE))) {
             // What was rejected for the lack of the namespace need not wait for its retry.
             caches.remove(group);
         }
@@ -197,7 +192,7 @@ public final class Definitions implements Capability {
                         .flatMap(List::stream)
                         .toList();
         SharedNetworks.Result shared =
-                networks.check(observed, direction.get(), findings(group).findings());
+                networks.check(observed, direction.get(), problems(group).problems());
         memory.notHalted(
                 observed.site(direction.get().to()).stream()
                         .flatMap(site -> site.members().stream())
@@ -219,11 +214,11 @@ public final class Definitions implements Capability {
             }
             updateFindings(
                     group,
-                    memory.findings(phases)
+                    memory.problems(phases)
                             .and(noNamespace.stream().toList())
                             .and(shared.missing())
-                            .and(included.findings())
-                            .and(addresses.findings())
+                            .and(included.problems())
+                            .and(addresses.problems())
                             .comparedIf(included.isListed())
                             .with(waiting, quota));
         }
@@ -331,7 +326,7 @@ public final class Definitions implements Capability {
     }
 
     private void updateFindings(GroupId group, SyncResult now) {
-        SyncResult before = findings.put(group, now);
+        SyncResult before = problems.put(group, now);
         if (!now.equals(before)) {
             onFindingsChanged.accept(group);
         }

@@ -43,7 +43,7 @@ final class SharedNetworks {
     }
 
     /**
-     * @param before the previous findings, which remain valid while the site is unreachable
+     * @param before the previous problems, which remain valid while the site is unreachable
      */
     Result check(GroupObservation observed, Direction direction, List<SyncProblem> before) {
         NetworkMap map = observed.networksFrom(direction.from());
@@ -68,9 +68,9 @@ final class SharedNetworks {
                                 networks.stream()
                                         .map(network -> lost(network, direction))
                                         .filter(
-                                                finding ->
+                                                problem ->
                                                         isMissing(
-                                                                finding, direction.from(), before)))
+                                                                problem, direction.from(), before)))
                         .limit(MAX_MISSING)
                         .toList();
         Instant next = observed.now().plus(missing.isEmpty() ? RECHECK : RECHECK_MISSING);
@@ -85,12 +85,12 @@ final class SharedNetworks {
     private Optional<SyncProblem> atTarget(
             Need network, NetworkMap map, Direction direction, List<SyncProblem> before) {
         Optional<NetworkMap.Entry> mapping = map.entry(network.namespace(), network.name());
-        SyncProblem finding =
+        SyncProblem problem =
                 mapping.map(entry -> unmapped(entry, direction))
                         .orElseGet(() -> missing(network, direction));
         return mapping.flatMap(NetworkMap.Entry::fault).isPresent()
-                        || isMissing(finding, direction.to(), before)
-                ? Optional.of(finding)
+                        || isMissing(problem, direction.to(), before)
+                ? Optional.of(problem)
                 : Optional.empty();
     }
 
@@ -115,13 +115,13 @@ final class SharedNetworks {
                 true);
     }
 
-    private boolean isMissing(SyncProblem finding, ClusterId site, List<SyncProblem> before) {
-        ObjectRef id = finding.id();
+    private boolean isMissing(SyncProblem problem, ClusterId site, List<SyncProblem> before) {
+        ObjectRef id = problem.id();
         return await(
                 ports.cluster(site.name())
                         .get(id.kind(), id.namespace(), id.name())
                         .map(Optional::isEmpty)
-                        .otherwise(before.contains(finding)));
+                        .otherwise(before.contains(problem)));
     }
 
     /** Running VMs keep a network that was deleted, so nothing else shows that it is gone. */

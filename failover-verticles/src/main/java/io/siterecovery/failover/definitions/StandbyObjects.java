@@ -58,7 +58,7 @@ record StandbyObjects(
         }
         if (!id.namespace().isEmpty() && !id.namespace().equals(observed.group().namespace())) {
             return memory.missingNetworks.stream()
-                    .noneMatch(finding -> finding.prevents() && finding.id().equals(id));
+                    .noneMatch(problem -> problem.prevents() && problem.id().equals(id));
         }
         // Other kinds are not watched, so the VM would wait for them forever.
         return !ResourceKind.CONFIGURATION.contains(id.kind()) || exists(id);

@@ -41,11 +41,11 @@ final class SyncCache {
     /**
      * The result of a comparison, with the digests of both objects.
      *
-     * @param finding empty if the objects are in sync
+     * @param problem empty if the objects are in sync
      * @param retry when to compare again even if neither has changed
      */
     private record CachedResult(
-            Stamp here, Stamp there, Optional<SyncProblem> finding, Optional<SyncRetry> retry) {
+            Stamp here, Stamp there, Optional<SyncProblem> problem, Optional<SyncRetry> retry) {
 
         boolean isStillOf(DefinitionPair pair) {
             return here.equals(pair.here()) && there.equals(pair.there());
@@ -72,7 +72,7 @@ final class SyncCache {
     /** The latest last-sync record that needed a separate write. */
     final Map<ObjectRef, String> records = new HashMap<>();
 
-    /** The findings of {@link SharedNetworks} for the current pass. */
+    /** The problems of {@link SharedNetworks} for the current pass. */
     List<SyncProblem> missingNetworks = List.of();
 
     /** The quota at the standby site for the current pass. */
@@ -128,7 +128,7 @@ final class SyncCache {
     }
 
     /**
-     * Whether our last write created the copy and there are no findings. That is the common case,
+     * Whether our last write created the copy and there are no problems. That is the common case,
      * and needs no cache entry because the digests are equal.
      */
     private boolean isAsCreated(DefinitionPair pair) {
@@ -137,11 +137,11 @@ final class SyncCache {
         return last != null
                 && last.before().isAbsent()
                 && last.streak().count() == 1
-                && (result == null || result.finding().isEmpty());
+                && (result == null || result.problem().isEmpty());
     }
 
-    void defer(DefinitionPair pair, SyncProblem finding) {
-        recordFinding(pair, Optional.of(finding));
+    void defer(DefinitionPair pair, SyncProblem problem) {
+        recordFinding(pair, Optional.of(problem));
         deferred.add(pair.id());
     }
 
@@ -149,8 +149,8 @@ final class SyncCache {
         return written.containsKey(id);
     }
 
-    void recordFinding(DefinitionPair pair, Optional<SyncProblem> finding) {
-        recordResult(pair, pair.there(), finding);
+    void recordFinding(DefinitionPair pair, Optional<SyncProblem> problem) {
+        recordResult(pair, pair.there(), problem);
     }
 
     /** Skips disks: users do not edit them, and they would take two thirds of the memory. */
@@ -167,7 +167,7 @@ final class SyncCache {
     boolean isInSync(DefinitionPair pair) {
         CachedResult last = comparisons.get(pair.id());
         return pair.hasEqualDigests()
-                || (last != null && last.isStillOf(pair) && last.finding().isEmpty());
+                || (last != null && last.isStillOf(pair) && last.problem().isEmpty());
     }
 
     /**
@@ -180,8 +180,8 @@ final class SyncCache {
         return found.equals(lastInSync.get(id)) ? StandbyEdits.NONE : StandbyEdits.WHILE_STANDBY;
     }
 
-    /** Records a finding whose cause is external to both objects, and schedules a retry. */
-    void postpone(DefinitionPair pair, SyncProblem finding, SyncRetry.Cause cause, Instant now) {
+    /** Records a problem whose cause is external to both objects, and schedules a retry. */
+    void postpone(DefinitionPair pair, SyncProblem problem, SyncRetry.Cause cause, Instant now) {
         Optional<SyncRetry> previous =
                 Optional.ofNullable(comparisons.get(pair.id()))
                         .filter(last -> last.isStillOf(pair))
@@ -190,7 +190,7 @@ final class SyncCache {
         comparisons.put(
                 pair.id(),
                 new CachedResult(
-                        pair.here(), pair.there(), Optional.of(finding), Optional.of(retry)));
+                        pair.here(), pair.there(), Optional.of(problem), Optional.of(retry)));
     }
 
     /**
@@ -257,9 +257,9 @@ final class SyncCache {
     }
 
     /** Records the object returned by our write. The watch will report the same digest. */
-    void recordResult(DefinitionPair pair, Stamp there, Optional<SyncProblem> finding) {
-        comparisons.put(pair.id(), new CachedResult(pair.here(), there, finding, Optional.empty()));
-        if (finding.isEmpty()) {
+    void recordResult(DefinitionPair pair, Stamp there, Optional<SyncProblem> problem) {
+        comparisons.put(pair.id(), new CachedResult(pair.here(), there, problem, Optional.empty()));
+        if (problem.isEmpty()) {
             markInSync(pair, there);
         }
     }
@@ -307,7 +307,7 @@ final class SyncCache {
         return changes != null && !changes.values().stream().allMatch(this::isAsWritten);
     }
 
-    /** Whether the standby VM matches what we wrote, and has no finding. */
+    /** Whether the standby VM matches what we wrote, and has no problem. */
     private boolean isAsWritten(Change.Rewritten vm) {
         FactKey key = vm.vm();
         CachedResult last =
@@ -316,7 +316,7 @@ final class SyncCache {
         return last != null
                 && key.cluster().equals(direction.to().name())
                 && last.there().text().equals(vm.digest())
-                && last.finding().isEmpty();
+                && last.problem().isEmpty();
     }
 
     /** The digest that the standby site stored for our last write, if the source is unchanged. */
@@ -332,7 +332,7 @@ final class SyncCache {
                 .map(Stamp::text);
     }
 
-    SyncResult findings(List<List<DefinitionPair>> phases) {
+    SyncResult problems(List<List<DefinitionPair>> phases) {
         List<DefinitionPair> pairs = phases.stream().flatMap(List::stream).toList();
         Set<ObjectRef> present = pairs.stream().map(DefinitionPair::id).collect(Collectors.toSet());
         comparisons.keySet().retainAll(present);
@@ -344,7 +344,7 @@ final class SyncCache {
         for (DefinitionPair pair : pairs) {
             CachedResult last = comparisons.get(pair.id());
             if (last != null && last.isStillOf(pair)) {
-                last.finding().ifPresent(found::add);
+                last.problem().ifPresent(found::add);
             } else if (!pair.hasEqualDigests()) {
                 // The watch reports our last write. The object is compared then.
                 all &= accepted(pair).isPresent();

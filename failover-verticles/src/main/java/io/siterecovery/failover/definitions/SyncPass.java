@@ -191,9 +191,9 @@ final class SyncPass {
             case Step.Superseded() -> Future.succeededFuture();
             case Step.SyncIfUnused(var repair) ->
                     ifUnused(pair, found.get(), () -> execute(repair, pair, policy, source, found));
-            case Step.Report(var finding) -> recordFinding(pair, Optional.of(finding));
-            case Step.Defer(var finding) -> {
-                memory.defer(pair, finding);
+            case Step.Report(var problem) -> recordFinding(pair, Optional.of(problem));
+            case Step.Defer(var problem) -> {
+                memory.defer(pair, problem);
                 yield Future.succeededFuture();
             }
             case Step.Create(var copy) ->
@@ -282,8 +282,8 @@ final class SyncPass {
             Stamp there = DefinitionPairs.stamp(pair.id().kind(), made.get(), digest.get());
             switch (policy.step(pair, source, made, digest)) {
                 case Step.Nothing() -> memory.recordResult(pair, there, Optional.empty());
-                case Step.Report(var finding) ->
-                        memory.recordResult(pair, there, Optional.of(finding));
+                case Step.Report(var problem) ->
+                        memory.recordResult(pair, there, Optional.of(problem));
                 case Step.Superseded _,
                         Step.Defer _,
                         Step.Create _,
@@ -409,8 +409,8 @@ final class SyncPass {
         return asked;
     }
 
-    private Future<Void> recordFinding(DefinitionPair pair, Optional<SyncProblem> finding) {
-        memory.recordFinding(pair, finding);
+    private Future<Void> recordFinding(DefinitionPair pair, Optional<SyncProblem> problem) {
+        memory.recordFinding(pair, problem);
         return Future.succeededFuture();
     }
 

@@ -9,16 +9,16 @@ import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.plan.Answers;
 import io.siterecovery.failover.core.plan.Attendance;
 import io.siterecovery.failover.core.plan.HookChecks;
 import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunEffect;
-import io.siterecovery.failover.core.plan.RunObservation.Answer;
+import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
 import io.siterecovery.failover.core.plan.RunStart;
 import io.siterecovery.failover.core.plan.SitePolicy;
+import io.siterecovery.failover.core.plan.UserDecisions;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -154,7 +154,7 @@ public final class RecoveryRuns implements Capability {
         if (!runtime.isActive()) {
             return Optional.empty();
         }
-        List<Answer> answers = decisionsFor(name);
+        List<UserDecision> answers = decisionsFor(name);
         // A decision must not be ignored because the view does not show its step waiting yet.
         var resource = answers.isEmpty() ? runs.cached(name) : runs.read(name);
         Optional<Run> run = resource.map(Runs::of);
@@ -162,7 +162,7 @@ public final class RecoveryRuns implements Capability {
             return advance(run.get(), resource.orElseThrow(), answers);
         }
         answers.forEach(
-                decision -> recordDecision(decision, Answers.withoutOpenRun(decision, run)));
+                decision -> recordDecision(decision, UserDecisions.withoutOpenRun(decision, run)));
         if (run.isPresent() && run.get().hasEnded()) {
             effects.remove(run.get().meta().uid());
             if (run.get().awaitsRelease() && !resource.orElseThrow().hasFinalizer()) {
@@ -231,7 +231,7 @@ public final class RecoveryRuns implements Capability {
     private Optional<Instant> advance(
             Run run,
             TypedResource<RecoveryRunSpec, RecoveryRunStatus> resource,
-            List<Answer> answers) {
+            List<UserDecision> answers) {
         RunEffects outcomes =
                 effects.computeIfAbsent(
                         run.meta().uid(),
@@ -259,14 +259,14 @@ public final class RecoveryRuns implements Capability {
                 : Optional.of(now.plus(HOOK_INTERVAL));
     }
 
-    private RunDecision decidePlan(Run run, List<Answer> answers, RunEffects outcomes) {
+    private RunDecision decidePlan(Run run, List<UserDecision> answers, RunEffects outcomes) {
         outcomes.readRoom(run);
         Map<String, HookState> jobs = hooks.read(run);
         return services.decisions()
                 .run(run, observer.observe(run, answers, jobs, outcomes, runtime.now()));
     }
 
-    private RunDecision decideSite(Run run, List<Answer> answers, RunEffects outcomes) {
+    private RunDecision decideSite(Run run, List<UserDecision> answers, RunEffects outcomes) {
         run.steps().stream()
                 .filter(
                         step ->
@@ -314,13 +314,13 @@ public final class RecoveryRuns implements Capability {
                                 }));
     }
 
-    private List<Answer> decisionsFor(String run) {
+    private List<UserDecision> decisionsFor(String run) {
         return decisions.cached().stream()
                 .filter(decision -> awaitedRun(decision).filter(run::equals).isPresent())
                 .sorted(Comparator.comparing(decision -> decision.meta().createdAt()))
                 .map(
                         decision ->
-                                new Answer(
+                                new UserDecision(
                                         decision.name(),
                                         decision.meta().uid(),
                                         decision.spec(),
@@ -328,7 +328,7 @@ public final class RecoveryRuns implements Capability {
                 .toList();
     }
 
-    private void recordDecision(Answer userDecision, RecoveryDecisionStatus status) {
+    private void recordDecision(UserDecision userDecision, RecoveryDecisionStatus status) {
         decisions
                 .cached(userDecision.name())
                 .filter(

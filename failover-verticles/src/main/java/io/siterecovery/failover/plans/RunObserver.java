@@ -19,10 +19,10 @@ import io.siterecovery.failover.core.plan.Inventory;
 import io.siterecovery.failover.core.plan.PlanAssignment;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunObservation;
-import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Owned;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.Runs;
@@ -103,7 +103,7 @@ final class RunObserver {
 
     RunObservation observe(
             Run run,
-            List<Answer> answers,
+            List<UserDecision> answers,
             Map<String, HookState> jobs,
             RunEffects outcomes,
             Instant now) {

@@ -152,7 +152,7 @@ final class ProtectionObserver {
         }
         boolean running = runs(here, request);
         Use use = use(new HashSet<>(vm.get().claims()), volumes);
-        return new Machine.Seen(
+        return new Machine.Observed(
                 use,
                 vm.get().meta().generation(),
                 false,
@@ -243,7 +243,7 @@ final class ProtectionObserver {
 
     Machine machine(ObservedRequest request, List<Volume> volumes, ProtectedVm vm) {
         Use use = use(vm.pvcs(), volumes);
-        return new Machine.Seen(
+        return new Machine.Observed(
                 use,
                 vm.generation(),
                 vm.fact().halted() && isDown(request, exclusivePvcs(vm, volumes)),

@@ -47,14 +47,14 @@ public final class DnsRecords implements Capability {
     /** Interval for writes that the quorum cluster rejects. */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
-    private record Wish(Instant createdAt, Set<String> names) {}
+    private record DesiredNames(Instant createdAt, Set<String> names) {}
 
     private final DeploymentServices services;
     private final TenantRuntime runtime;
     private final GroupViews views;
     private final DnsEndpoints endpoints;
     private final ReconcileQueue<GroupId> queue;
-    private final Map<GroupId, Wish> desiredRecords = new LinkedHashMap<>();
+    private final Map<GroupId, DesiredNames> desiredRecords = new LinkedHashMap<>();
     private final Map<GroupId, DnsCheck> checks = new HashMap<>();
 
     /** The last write for each group, until the watch reports it. */
@@ -89,18 +89,18 @@ public final class DnsRecords implements Capability {
 
     @Override
     public void enqueue(GroupId group) {
-        Wish desired =
+        DesiredNames desired =
                 views.definition(group)
                         .map(
                                 definition ->
-                                        new Wish(
+                                        new DesiredNames(
                                                 definition.meta().createdAt(),
                                                 NetworkFeatures.of(definition.spec()).dns().stream()
                                                         .map(DnsName::name)
                                                         .collect(Collectors.toSet())))
                         .filter(asked -> !asked.names().isEmpty())
                         .orElse(null);
-        Wish before =
+        DesiredNames before =
                 desired == null ? desiredRecords.remove(group) : desiredRecords.put(group, desired);
         if (desired != null && !runtime.isClosed()) {
             endpoints.open();
@@ -176,7 +176,9 @@ public final class DnsRecords implements Capability {
     /** The groups that ask for one of this group's names. */
     private List<DnsPolicy.Request> requests(GroupId group) {
         Set<String> names =
-                Optional.ofNullable(desiredRecords.get(group)).map(Wish::names).orElse(Set.of());
+                Optional.ofNullable(desiredRecords.get(group))
+                        .map(DesiredNames::names)
+                        .orElse(Set.of());
         return desiredRecords.entrySet().stream()
                 .filter(other -> !Collections.disjoint(other.getValue().names(), names))
                 .map(

@@ -51,7 +51,7 @@ final class GroupObserver {
     private final MemberViews members;
     private final TaintViews taints;
     private final Function<ClusterId, Optional<Boolean>> fenceEnforced;
-    private final Function<GroupId, SyncResult> findings;
+    private final Function<GroupId, SyncResult> syncProblems;
     private final List<ClusterId> clusters;
     private final NewMembers newcomers;
     private final NetworkMap networks;
@@ -66,7 +66,7 @@ final class GroupObserver {
             MemberViews members,
             TaintViews taints,
             Function<ClusterId, Optional<Boolean>> fenceEnforced,
-            Function<GroupId, SyncResult> findings) {
+            Function<GroupId, SyncResult> syncProblems) {
         this.view = view;
         this.tenant = tenant;
         this.deployment = deployment;
@@ -74,7 +74,7 @@ final class GroupObserver {
         this.members = members;
         this.taints = taints;
         this.fenceEnforced = fenceEnforced;
-        this.findings = findings;
+        this.syncProblems = syncProblems;
         this.clusters = List.of(new ClusterId(tenant.primary()), new ClusterId(tenant.dr()));
         this.stages = new PlanStages(view, tenant.namespace());
         this.newcomers = new NewMembers(view, tenant, clusters);
@@ -126,7 +126,7 @@ final class GroupObserver {
     /** Whether the parts that are not in the view are unchanged. */
     private boolean isCurrent(GroupObservation observed, String instanceId) {
         return observed.instanceId().equals(instanceId)
-                && observed.definitions().equals(findings.apply(observed.group()))
+                && observed.definitions().equals(syncProblems.apply(observed.group()))
                 && observed.sites().stream()
                         .allMatch(s -> s.fenceEnforced().equals(fenceEnforced.apply(s.cluster())));
     }
@@ -188,7 +188,7 @@ final class GroupObserver {
                 operation.filter(Operation::emergency).isPresent()
                         ? closed.toleratingAll(taints.keys())
                         : closed,
-                findings.apply(group),
+                syncProblems.apply(group),
                 view.pastFailovers(group),
                 restrictions(held, present).with(surplus, pending),
                 view.pastTests(group),

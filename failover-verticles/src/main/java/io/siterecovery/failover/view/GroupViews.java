@@ -63,13 +63,13 @@ public final class GroupViews {
 
     /**
      * @param fenceEnforced whether our admission policy is enforced on a cluster, if known
-     * @param findings differences between a group's definitions at both sites
+     * @param syncProblems differences between a group's definitions at both sites
      */
     public GroupViews(
             TenantView view,
             Tenant tenant,
             Function<ClusterId, Optional<Boolean>> fenceEnforced,
-            Function<GroupId, SyncResult> findings) {
+            Function<GroupId, SyncResult> syncProblems) {
         this.view = view;
         this.tenant = tenant;
         this.deployment = new Deployment(view, tenant);
@@ -88,7 +88,7 @@ public final class GroupViews {
                         members,
                         taints,
                         fenceEnforced,
-                        findings);
+                        syncProblems);
     }
 
     public List<ClusterId> sites() {

@@ -178,7 +178,7 @@ class ForeignReferencesTest {
 
         assertThat(networks.check(observed(), DIRECTION, List.of()).missing())
                 .singleElement()
-                .matches(finding -> !finding.prevents())
+                .matches(problem -> !problem.prevents())
                 .extracting(SyncResult::described)
                 .asString()
                 .contains("lan does not exist in namespace infra on the active site east");

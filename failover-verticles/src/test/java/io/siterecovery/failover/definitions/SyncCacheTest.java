@@ -48,13 +48,13 @@ class SyncCacheTest {
     @Test
     void a_missing_namespace_or_kind_is_reported_with_a_fix() {
         memory.recordRejection(PAIR, notFound("namespaces \"shop\" not found"), NOW);
-        assertThat(memory.findings(List.of(List.of(PAIR))).toString())
+        assertThat(memory.problems(List.of(List.of(PAIR))).toString())
                 .contains(
                         "create it on that cluster: kubectl create namespace "
                                 + PAIR.id().namespace());
         memory.recordRejection(
                 PAIR, notFound("the server could not find the requested resource"), NOW);
-        assertThat(memory.findings(List.of(List.of(PAIR))).toString())
+        assertThat(memory.problems(List.of(List.of(PAIR))).toString())
                 .contains("kind " + PAIR.id().kind().kind() + " is not installed on that cluster");
     }
 
@@ -64,7 +64,7 @@ class SyncCacheTest {
                 new DefinitionPair(PAIR.id(), "web", false, new Stamp("1"), new Stamp("0"));
         memory.recordRejection(
                 copied, notFound("virtualmachines.kubevirt.io \"web\" not found"), NOW);
-        assertThat(memory.findings(List.of(List.of(copied))).toString())
+        assertThat(memory.problems(List.of(List.of(copied))).toString())
                 .contains("\"web\" not found")
                 .doesNotContain("installed");
     }
@@ -76,11 +76,11 @@ class SyncCacheTest {
     @Test
     void a_refused_write_is_reported_and_repeated_after_a_minute() {
         memory.recordRejection(PAIR, new KubernetesFailure(Reason.FORBIDDEN, 403, "no quota"), NOW);
-        assertThat(findings().findings()).singleElement().matches(f -> f.prevents());
+        assertThat(problems().problems()).singleElement().matches(f -> f.prevents());
         assertThat(isOpen(NOW.plusSeconds(59))).isFalse();
         assertThat(isOpen(NOW.plusSeconds(60))).isTrue();
         assertThat(memory.requeueAt(NOW)).contains(NOW.plusSeconds(60));
-        assertThat(findings().findings()).as("until more is known").hasSize(1);
+        assertThat(problems().problems()).as("until more is known").hasSize(1);
     }
 
     @Test
@@ -94,15 +94,15 @@ class SyncCacheTest {
         }
         memory.recordWrite(PAIR, "digest", NOW);
         assertThat(memory.requeueAt(now)).isEmpty();
-        assertThat(findings().findings()).isEmpty();
+        assertThat(problems().problems()).isEmpty();
     }
 
     @Test
     void a_copy_that_vanished_does_not_count_as_copied() {
         memory.recordWrite(PAIR, "digest", NOW);
-        assertThat(findings().compared()).isTrue();
+        assertThat(problems().compared()).isTrue();
         memory.markMissing(PAIR);
-        assertThat(findings().compared()).isFalse();
+        assertThat(problems().compared()).isFalse();
     }
 
     @Test
@@ -147,7 +147,7 @@ class SyncCacheTest {
         SyncProblem adapted = new SyncProblem.Adapted(vm.id(), List.of("/spec/x"));
         memory.recordResult(vm, new Stamp("there-2"), Optional.of(adapted));
         assertThat(memory.needsPass(rewritten("there", "there-2"))).isTrue();
-        assertThat(memory.findings(List.of(List.of(pair("here-2", "there-2")))).findings())
+        assertThat(memory.problems(List.of(List.of(pair("here-2", "there-2")))).problems())
                 .containsExactly(adapted);
     }
 
@@ -176,7 +176,7 @@ class SyncCacheTest {
                 .isFalse();
         SyncProblem adapted = new SyncProblem.Adapted(vm.id(), List.of("/spec/x"));
         memory.postpone(vm, adapted, SyncRetry.Cause.REVERTED, now);
-        assertThat(memory.findings(List.of(List.of(vm))).findings()).containsExactly(adapted);
+        assertThat(memory.problems(List.of(List.of(vm))).problems()).containsExactly(adapted);
         Instant later = now.plus(Duration.ofMinutes(10));
         assertThat(memory.requeueAt(now)).contains(later);
         assertThat(memory.isReverted(vm, later)).isFalse();
@@ -215,7 +215,7 @@ class SyncCacheTest {
         return !memory.open(List.of(PAIR), now).isEmpty();
     }
 
-    private SyncResult findings() {
-        return memory.findings(List.of(List.of(PAIR)));
+    private SyncResult problems() {
+        return memory.problems(List.of(List.of(PAIR)));
     }
 }

@@ -43,7 +43,7 @@ class BroughtUsersIT {
     @TempDir private Path dir;
     private ListenersBroker broker;
     private TwoSites world;
-    private StewardProcess process;
+    private TenantManagerProcess process;
 
     @BeforeEach
     void start() throws Exception {
@@ -141,7 +141,7 @@ class BroughtUsersIT {
         environment.put("SITE_RECOVERY_KAFKA_SECURITY_PROTOCOL", protocol);
         environment.put("SITE_RECOVERY_KAFKA_CA_FILE", dir.resolve("ca.crt").toString());
         environment.put("SITE_RECOVERY_NAMESPACE", PLATFORM);
-        process = new StewardProcess(world, Configuration.load(environment), 1);
+        process = new TenantManagerProcess(world, Configuration.load(environment), 1);
         world.deployment("prod", "production");
     }
 

@@ -62,7 +62,7 @@ class InterruptedOnboardingIT {
     private TwoSites world;
     private KafkaAccess kafka;
     private Configuration configuration;
-    private StewardProcess process;
+    private TenantManagerProcess process;
     private int runs;
 
     @BeforeEach
@@ -94,7 +94,7 @@ class InterruptedOnboardingIT {
                                 Map.copyOf(world.kafka().adminProperties())),
                         1,
                         UnwritableEvents.create());
-        process = new StewardProcess(world, configuration, ++runs);
+        process = new TenantManagerProcess(world, configuration, ++runs);
     }
 
     @AfterEach
@@ -294,7 +294,7 @@ class InterruptedOnboardingIT {
     private void takeOver() throws Exception {
         if (process.isDead()) {
             process.close();
-            process = new StewardProcess(world, configuration, ++runs);
+            process = new TenantManagerProcess(world, configuration, ++runs);
         } else {
             process.liveOn();
         }

@@ -47,11 +47,11 @@ public record DefinitionPolicy(
          */
         record Superseded() implements Step {}
 
-        /** Report the finding and change nothing. */
-        record Report(SyncProblem finding) implements Step {}
+        /** Report the problem and change nothing. */
+        record Report(SyncProblem problem) implements Step {}
 
         /** Keep the previous definition of a VM, because the new one could not start yet. */
-        record Defer(SyncProblem finding) implements Step {}
+        record Defer(SyncProblem problem) implements Step {}
 
         record Create(ObjectNode copy) implements Step {}
 
@@ -166,7 +166,7 @@ public record DefinitionPolicy(
                 : new Step.Report(new SyncProblem.Missing(pair.id(), why, true));
     }
 
-    /** The finding for an object that another tool at the other site changes back each time. */
+    /** The problem for an object that another tool at the other site changes back each time. */
     public SyncProblem changedBack(
             ObjectRef id, JsonNode source, JsonNode found, Step.Update update) {
         JsonNode wanted = DefinitionCopy.of(id.kind(), source, adaptation);

@@ -10,7 +10,7 @@ public sealed interface SyncProblem {
 
     ObjectRef id();
 
-    /** Whether the site cannot run the VM because of this finding. */
+    /** Whether the site cannot run the VM because of this problem. */
     boolean prevents();
 
     /** The object does not exist at the other site. */

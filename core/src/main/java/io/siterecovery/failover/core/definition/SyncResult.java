@@ -23,7 +23,7 @@ public record SyncResult(
         Optional<ClusterId> site,
         boolean compared,
         int count,
-        List<SyncProblem> findings,
+        List<SyncProblem> problems,
         List<String> waiting,
         RemainingQuota quota) {
 
@@ -35,17 +35,17 @@ public record SyncResult(
                     .formatted(ApiGroups.IGNORE_OBSTACLES);
 
     public SyncResult(
-            Optional<ClusterId> site, boolean compared, int count, List<SyncProblem> findings) {
-        this(site, compared, count, findings, List.of(), RemainingQuota.UNLIMITED);
+            Optional<ClusterId> site, boolean compared, int count, List<SyncProblem> problems) {
+        this(site, compared, count, problems, List.of(), RemainingQuota.UNLIMITED);
     }
 
     public SyncResult {
-        findings = List.copyOf(findings);
+        problems = List.copyOf(problems);
         waiting = waiting.stream().map(UserText::line).toList();
     }
 
     public SyncResult with(List<String> vmsWaiting, RemainingQuota left) {
-        return new SyncResult(site, compared, count, findings, vmsWaiting, left);
+        return new SyncResult(site, compared, count, problems, vmsWaiting, left);
     }
 
     public SyncResult and(List<SyncProblem> more) {
@@ -53,7 +53,7 @@ public record SyncResult(
                 site,
                 compared,
                 count,
-                Stream.concat(findings.stream(), more.stream()).toList(),
+                Stream.concat(problems.stream(), more.stream()).toList(),
                 waiting,
                 quota);
     }
@@ -62,19 +62,19 @@ public record SyncResult(
      * @param listed whether all resources that have to be compared are known
      */
     public SyncResult comparedIf(boolean listed) {
-        return new SyncResult(site, compared && listed, count, findings, waiting, quota);
+        return new SyncResult(site, compared && listed, count, problems, waiting, quota);
     }
 
     public SyncResult of(Predicate<SyncProblem> which) {
         return new SyncResult(
-                site, compared, count, findings.stream().filter(which).toList(), waiting, quota);
+                site, compared, count, problems.stream().filter(which).toList(), waiting, quota);
     }
 
-    /** The findings that prevent VMs from starting at the given site. */
+    /** The problems that prevent VMs from starting at the given site. */
     public List<String> preventing(ClusterId at) {
         return site.filter(at::equals).isEmpty()
                 ? List.of()
-                : findings.stream()
+                : problems.stream()
                         .filter(SyncProblem::prevents)
                         .map(SyncResult::described)
                         .toList();
@@ -82,7 +82,7 @@ public record SyncResult(
 
     /** The objects that the site lacks. An outdated one blocks only planned failovers. */
     public List<SyncProblem> unusableAt(ClusterId at) {
-        return findings.stream()
+        return problems.stream()
                 .filter(problem -> site.equals(Optional.of(at)) && problem.prevents())
                 .filter(
                         problem ->
@@ -93,12 +93,12 @@ public record SyncResult(
     }
 
     /** One line, although it quotes the names and values of users' objects. */
-    public static String described(SyncProblem finding) {
-        return UserText.line(sentence(finding));
+    public static String described(SyncProblem problem) {
+        return UserText.line(sentence(problem));
     }
 
-    private static String sentence(SyncProblem finding) {
-        return switch (finding) {
+    private static String sentence(SyncProblem problem) {
+        return switch (problem) {
             case SyncProblem.Missing(var id, var why, _) -> id + " " + why;
             case SyncProblem.Refused(var id, var why, _) -> id + " was rejected: " + why;
             case SyncProblem.Orphaned(var id, var why) -> id + " " + why;

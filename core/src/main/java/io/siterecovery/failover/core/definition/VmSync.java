@@ -117,7 +117,7 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
     }
 
     /**
-     * An object that is not merely on its way has a finding of its own, which blocks planned
+     * An object that is not merely on its way has a problem of its own, which blocks planned
      * failovers.
      */
     private SyncProblem awaiting(List<ObjectRef> missing) {

@@ -264,7 +264,7 @@ public final class Preflight {
                         || (!request.isEmergency() && isLost(candidates.source(), observed));
         return switch (candidates.toFailOver(over)) {
             case PartialFailover.Blocked(var why) when over -> new Failed(why.refusal(), false);
-            case PartialFailover.Blocked(var why) -> stay(pending, observed, why);
+            case PartialFailover.Blocked(var why) -> waitOrRefuse(pending, observed, why);
             case PartialFailover.Ready _ when queues -> pending.queuedAt(observed.now());
             case PartialFailover.Ready(var left) ->
                     withOverriddenNodes(
@@ -277,7 +277,7 @@ public final class Preflight {
         };
     }
 
-    static FailoverState stay(Pending pending, Observed observed, FailoverCheck why) {
+    static FailoverState waitOrRefuse(Pending pending, Observed observed, FailoverCheck why) {
         return why instanceof FailoverCheck.NotYet
                 ? waitOrFail(pending, observed, why.refusal().cause())
                 : new Failed(why.refusal(), false);

@@ -120,7 +120,7 @@ public record Readiness(List<Refusal> blockers, List<Refusal> notYet) {
     }
 
     /** Combines all reasons into one refusal. */
-    public static Refusal combine(List<Refusal> findings) {
-        return Refusal.combine(findings);
+    public static Refusal combine(List<Refusal> refusals) {
+        return Refusal.combine(refusals);
     }
 }

@@ -4,8 +4,8 @@ import static io.siterecovery.failover.core.failover.FailoverStart.accepted;
 import static io.siterecovery.failover.core.failover.FailoverStart.begin;
 import static io.siterecovery.failover.core.failover.Preflight.isLost;
 import static io.siterecovery.failover.core.failover.Preflight.isOver;
-import static io.siterecovery.failover.core.failover.Preflight.stay;
 import static io.siterecovery.failover.core.failover.Preflight.waitOrFail;
+import static io.siterecovery.failover.core.failover.Preflight.waitOrRefuse;
 
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -78,7 +78,7 @@ final class RepeatedFailover {
         Side side = at.sides().get(target);
         if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
             return result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)
-                    ? stay(pending, observed, why)
+                    ? waitOrRefuse(pending, observed, why)
                     : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
         }
         return begin(pending, request, observed, accepted(here).withNotRecovered(out));

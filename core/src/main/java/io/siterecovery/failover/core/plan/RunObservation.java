@@ -35,7 +35,7 @@ public record RunObservation(
         Function<GroupId, GroupState> groups,
         Source source,
         List<Run> otherRuns,
-        List<Answer> decisions,
+        List<UserDecision> decisions,
         Function<GroupId, Contents> contents) {
 
     /**
@@ -92,6 +92,6 @@ public record RunObservation(
      *
      * @param user empty unless the API server verified the name
      */
-    public record Answer(
+    public record UserDecision(
             String name, String uid, RecoveryDecisionSpec spec, Optional<String> user) {}
 }

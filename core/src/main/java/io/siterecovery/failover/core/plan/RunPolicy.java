@@ -33,7 +33,7 @@ public final class RunPolicy {
     private final StageSteps stages;
     private final ActionSteps actions;
     private final RoomSteps room;
-    private final Answers decisions;
+    private final UserDecisions decisions;
     private final Overtaking overtaking;
 
     private RunPolicy(Run run, RunObservation observed) {
@@ -45,7 +45,7 @@ public final class RunPolicy {
         this.stages = run.isTest() ? copies : groups;
         this.actions = new ActionSteps(draft, observed);
         this.room = new RoomSteps(draft, observed);
-        this.decisions = new Answers(draft, actions);
+        this.decisions = new UserDecisions(draft, actions);
         this.overtaking = new Overtaking(draft, observed, groups);
     }
 

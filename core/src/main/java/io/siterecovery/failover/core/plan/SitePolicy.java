@@ -52,7 +52,7 @@ public final class SitePolicy {
         if (plans.mayBeRefused() || ownGroups().anyMatch(step -> step.childUid() == null)) {
             Attendance.check(draft);
         }
-        Answers decisions = new Answers(draft, new ActionSteps(draft, observed));
+        UserDecisions decisions = new UserDecisions(draft, new ActionSteps(draft, observed));
         Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
         observed.decisions()
                 .forEach(

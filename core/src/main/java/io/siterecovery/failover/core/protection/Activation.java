@@ -65,7 +65,7 @@ final class Activation {
     }
 
     static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
-        if (!(observed.vm() instanceof Machine.Seen vm)) {
+        if (!(observed.vm() instanceof Machine.Observed vm)) {
             return withoutVm(status, observed);
         }
         if (observed.isInPlace() && observed.isSwitched()) {
@@ -91,7 +91,7 @@ final class Activation {
     }
 
     private static ProtectionStep stopping(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (isOver(status, MAX_STOP, observed)) {
             return undo(status, "the VM did not stop within " + minutes(MAX_STOP), observed);
         }
@@ -116,7 +116,7 @@ final class Activation {
     }
 
     private static ProtectionStep cuttingOver(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (isStartedSince(status, vm)) {
             return again(status, observed);
         }
@@ -174,7 +174,7 @@ final class Activation {
     }
 
     private static ProtectionStep starting(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (vm.use() == Use.OWN) {
             if (isStartedSince(status, vm)) {
                 return again(status, observed);
@@ -190,7 +190,7 @@ final class Activation {
     }
 
     private static ProtectionStep started(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         Optional<ProtectionStep> upkeep = ProtectedVmUpkeep.upkeep(status, observed);
         if (upkeep.isPresent()) {
             return upkeep.get();
@@ -243,7 +243,7 @@ final class Activation {
     }
 
     private static ProtectionStep undoing(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
@@ -262,7 +262,7 @@ final class Activation {
     }
 
     /** Whether the VM may have written to its own disks since it was seen stopped. */
-    static boolean isStartedSince(ProtectionRequestStatus status, Machine.Seen vm) {
+    static boolean isStartedSince(ProtectionRequestStatus status, Machine.Observed vm) {
         return !vm.stopped() || !Objects.equals(status.stoppedGeneration(), vm.generation());
     }
 

@@ -23,12 +23,12 @@ final class ProtectedVmUpkeep {
         return switch (observed.vm()) {
             case Machine.Unknown _ -> Optional.of(ProtectionPolicy.idle(status, observed));
             case Machine.Gone _ -> Optional.of(report(status, Reports.VM_DELETED, observed));
-            case Machine.Seen vm -> upkeep(status, vm, observed);
+            case Machine.Observed vm -> upkeep(status, vm, observed);
         };
     }
 
     private static Optional<ProtectionStep> upkeep(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (vm.elsewhere().isPresent()) {
             return Optional.of(new Enter(status.at(vm.elsewhere().get())));
         }
@@ -48,7 +48,8 @@ final class ProtectedVmUpkeep {
 
     /** Safety: DRBD still calls the other replica UpToDate, so a failover would accept it. */
     static ProtectionStep bypassed(ProtectionRequestStatus status, ProtectionObservation observed) {
-        boolean isStandby = observed.vm() instanceof Machine.Seen vm && vm.elsewhere().isEmpty();
+        boolean isStandby =
+                observed.vm() instanceof Machine.Observed vm && vm.elsewhere().isEmpty();
         boolean isUp =
                 observed.volumes().stream()
                         .anyMatch(v -> v.there().reachable() && v.there().isCutOver());

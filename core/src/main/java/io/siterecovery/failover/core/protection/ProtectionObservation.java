@@ -78,7 +78,7 @@ public record ProtectionObservation(
          * @param problem KubeVirt's reason why the VM does not start
          * @param elsewhere the other cluster, if the VM runs there and not here
          */
-        record Seen(
+        record Observed(
                 Use use,
                 long generation,
                 boolean stopped,

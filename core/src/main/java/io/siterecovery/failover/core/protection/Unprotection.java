@@ -56,12 +56,12 @@ final class Unprotection {
             case Machine.Gone _ -> remove(status, observed);
             // Safety: the VM runs on the other cluster, so its definition here must not be started,
             // too.
-            case Machine.Seen vm when vm.elsewhere().isPresent() ->
+            case Machine.Observed vm when vm.elsewhere().isPresent() ->
                     new Enter(status.at(vm.elsewhere().get()));
-            case Machine.Seen vm when isChangedBack(status, vm, observed) ->
+            case Machine.Observed vm when isChangedBack(status, vm, observed) ->
                     report(status, Reports.changedBack(status, observed), observed);
-            case Machine.Seen vm when vm.keepsFrontends() -> release(status, vm, observed);
-            case Machine.Seen vm ->
+            case Machine.Observed vm when vm.keepsFrontends() -> release(status, vm, observed);
+            case Machine.Observed vm ->
                     switch (vm.use()) {
                         case OWN, MIXED -> backOnOwn(status, vm, observed);
                         case FRONTEND -> release(status, vm, observed);
@@ -75,7 +75,7 @@ final class Unprotection {
      * the deletion of the DRBDVolumes could lose.
      */
     private static boolean isChangedBack(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         // Without DRBD's metadata, switching to the backing PVCs is the only way to start the VM.
         boolean isRescued = vm.use() == Use.BACKING && !observed.allHere(r -> !r.is("Failed"));
         boolean hasAllData =
@@ -86,7 +86,7 @@ final class Unprotection {
     }
 
     private static ProtectionStep backOnOwn(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (REMOVING.equals(status.step())) {
             return remove(status, observed);
         }
@@ -103,7 +103,7 @@ final class Unprotection {
     }
 
     private static ProtectionStep release(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (observed.group().isPresent()) {
             return report(
                     status,
@@ -158,7 +158,7 @@ final class Unprotection {
     }
 
     private static ProtectionStep stopping(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (isOver(status, MAX_STOP, observed)) {
             return undo(status, "the VM did not stop", observed);
         }
@@ -179,7 +179,7 @@ final class Unprotection {
     }
 
     private static ProtectionStep releasing(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (Activation.isStartedSince(status, vm)) {
             return enter(
                     status,
@@ -199,7 +199,7 @@ final class Unprotection {
     }
 
     private static ProtectionStep returning(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         return Activation.isStartedSince(status, vm) || !observed.allHere(Replica::isClosed)
                 ? enter(
                         status,
@@ -211,7 +211,7 @@ final class Unprotection {
 
     /** Reopens the frontend PVCs and starts the VM on its replicated disks. */
     private static ProtectionStep undoing(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
         if (!observed.allHere(Replica::isCutOver)) {
             return new SetCutover(true);
         }

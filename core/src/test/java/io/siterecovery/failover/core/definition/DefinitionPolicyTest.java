@@ -178,8 +178,8 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOfSatisfying(
                         Step.Report.class,
                         tell -> {
-                            assertThat(tell.finding().prevents()).isTrue();
-                            assertThat(SyncResult.described(tell.finding()))
+                            assertThat(tell.problem().prevents()).isTrue();
+                            assertThat(SyncResult.described(tell.problem()))
                                     .startsWith("VirtualMachine web was changed at both sites")
                                     .contains("guest is 2Gi instead of 4Gi");
                         });
@@ -256,7 +256,7 @@ class DefinitionPolicyTest extends DefinitionScene {
         assertThat(asMade(found))
                 .isInstanceOfSatisfying(
                         Step.Report.class,
-                        tell -> assertThat(tell.finding()).isInstanceOf(SyncProblem.Adapted.class));
+                        tell -> assertThat(tell.problem()).isInstanceOf(SyncProblem.Adapted.class));
         assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, VM, found))
                 .as("also after a restart")
                 .isInstanceOf(SyncProblem.Adapted.class);
@@ -306,9 +306,9 @@ class DefinitionPolicyTest extends DefinitionScene {
         ObjectNode found = drifted("copy-of", "u1");
         var update = (Step.Update) step(mending, ResourceKind.VIRTUAL_MACHINE, vm, found);
         var id = pair(ResourceKind.VIRTUAL_MACHINE).id();
-        SyncProblem finding = mending.changedBack(id, yaml(vm), found, update);
-        assertThat(finding.prevents()).isTrue();
-        assertThat(SyncResult.described(finding))
+        SyncProblem problem = mending.changedBack(id, yaml(vm), found, update);
+        assertThat(problem.prevents()).isTrue();
+        assertThat(SyncResult.described(problem))
                 .startsWith("VirtualMachine web is reverted by another tool")
                 .contains("volumes");
         assertThat(mending.changedBack(id, yaml(VM), found, update).prevents()).isFalse();
@@ -321,7 +321,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                                 Optional.of(digest)))
                 .as("also if our write is not repeated")
                 .isInstanceOfSatisfying(
-                        Step.Report.class, tell -> assertThat(tell.finding().prevents()).isTrue());
+                        Step.Report.class, tell -> assertThat(tell.problem().prevents()).isTrue());
     }
 
     @Test
@@ -394,7 +394,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOfSatisfying(
                         Step.Report.class,
                         tell ->
-                                assertThat(SyncResult.described(tell.finding()))
+                                assertThat(SyncResult.described(tell.problem()))
                                         .endsWith(
                                                 "delete it on there; it is then recreated automatically"));
     }
@@ -419,7 +419,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                             Optional.of(found),
                             Optional.empty());
             if (mark.isEmpty()) {
-                assertThat(((Step.Report) step).finding())
+                assertThat(((Step.Report) step).problem())
                         .as("the original, and no record says which of the two was edited")
                         .isInstanceOf(SyncProblem.Contested.class);
             } else {

@@ -49,7 +49,7 @@ abstract class DefinitionScene {
             throws JsonProcessingException {
         Step step = step(policy, kind, source, found);
         assertThat(step).isInstanceOf(Step.Report.class);
-        return ((Step.Report) step).finding();
+        return ((Step.Report) step).problem();
     }
 
     static Step step(

@@ -46,9 +46,9 @@ class DiskDefinitionsTest extends DefinitionScene {
         ObjectNode other =
                 (ObjectNode) yaml(VOLUME.replace("volumeHandle: pvc-1", "volumeHandle: x"));
         other.withObject("/metadata/annotations").put("siterecovery.trilio.io/copy-of", "u1");
-        SyncProblem finding = reported(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, other);
-        assertThat(finding).isInstanceOf(SyncProblem.Conflict.class);
-        assertThat(finding.prevents()).isTrue();
+        SyncProblem problem = reported(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, other);
+        assertThat(problem).isInstanceOf(SyncProblem.Conflict.class);
+        assertThat(problem.prevents()).isTrue();
     }
 
     @Test
@@ -96,9 +96,9 @@ class DiskDefinitionsTest extends DefinitionScene {
     @Test
     void a_pvc_is_not_synced_until_it_is_bound() throws Exception {
         String unbound = CLAIM_OF_A_DISK.replace("volumeName: v", "volumeName: ''");
-        SyncProblem finding =
+        SyncProblem problem =
                 reported(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, unbound, null);
-        assertThat(SyncResult.described(finding))
+        assertThat(SyncResult.described(problem))
                 .endsWith("is not synced until it is bound on here");
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, null))
                 .isInstanceOf(Step.Create.class);
@@ -170,8 +170,8 @@ class DiskDefinitionsTest extends DefinitionScene {
                                         .isInstanceOfSatisfying(
                                                 Step.Report.class,
                                                 tell -> {
-                                                    assertThat(tell.finding().prevents()).isTrue();
-                                                    assertThat(SyncResult.described(tell.finding()))
+                                                    assertThat(tell.problem().prevents()).isTrue();
+                                                    assertThat(SyncResult.described(tell.problem()))
                                                             .contains(
                                                                     "refers to volume old on there")
                                                             .endsWith(why);
@@ -229,11 +229,11 @@ class DiskDefinitionsTest extends DefinitionScene {
                                         .isInstanceOfSatisfying(
                                                 Step.Report.class,
                                                 reported -> {
-                                                    assertThat(reported.finding().prevents())
+                                                    assertThat(reported.problem().prevents())
                                                             .isTrue();
                                                     assertThat(
                                                                     SyncResult.described(
-                                                                            reported.finding()))
+                                                                            reported.problem()))
                                                             .contains(
                                                                     "Delete it, or remove its label on that cluster: kubectl label pvc",
                                                                     why);

@@ -43,7 +43,7 @@ class HeldBackEditsTest extends DefinitionScene {
         Step.Defer step =
                 (Step.Defer) edit(copy(VM.formatted("a")), new NoMatchingNode(true, false));
         SyncResult result =
-                new SyncResult(Optional.of(DIRECTION.to()), true, 1, List.of(step.finding()));
+                new SyncResult(Optional.of(DIRECTION.to()), true, 1, List.of(step.problem()));
 
         assertThat(result.preventing(DIRECTION.to()))
                 .singleElement()

@@ -114,8 +114,8 @@ class OverwriteTest extends DefinitionScene {
 
         Optional<SyncProblem> sync(ObjectNode active, ObjectNode standby, StandbyEdits observed) {
             switch (decide(active, standby, observed)) {
-                case Step.Report(var finding) -> {
-                    return Optional.of(finding);
+                case Step.Report(var problem) -> {
+                    return Optional.of(problem);
                 }
                 case Step.Update update -> merge(standby, update.patch());
                 case Step.SyncIfUnused(var update) -> merge(standby, update.patch());

@@ -86,7 +86,7 @@ class SyncByKindTest extends DefinitionScene {
     }
 
     private static String outcome(Step step) {
-        return (step instanceof Step.Report(var finding) ? finding : step)
+        return (step instanceof Step.Report(var problem) ? problem : step)
                 .getClass()
                 .getSimpleName();
     }

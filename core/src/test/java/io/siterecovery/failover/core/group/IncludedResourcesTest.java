@@ -106,8 +106,8 @@ class IncludedResourcesTest extends NetworkScene {
         state(TARGET, ResourceKind.ROUTE, Listing.State.NOT_INSTALLED);
         state(TARGET, ResourceKind.MULTI_NETWORK_POLICY, Listing.State.NOT_INSTALLED);
 
-        assertThat(included().findings())
-                .map(finding -> finding.id().name() + " " + finding.prevents())
+        assertThat(included().problems())
+                .map(problem -> problem.id().name() + " " + problem.prevents())
                 .containsExactly("deny true", "web false");
     }
 
@@ -183,7 +183,7 @@ class IncludedResourcesTest extends NetworkScene {
                         "ConfigMap headers",
                         "Ingress web",
                         "HTTPRoute web");
-        assertThat(included().findings())
+        assertThat(included().problems())
                 .singleElement()
                 .asString()
                 .contains("forwards to Service errors");

@@ -39,7 +39,7 @@ class KeptAddressesTest extends NetworkScene {
                   "production/back": {"role": "secondary", "ip_addresses": ["10.8.0.7/24"]}}'""");
 
         assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm")).contains(Map.of());
-        assertThat(kept().findings()).singleElement().asString().contains("no primary network");
+        assertThat(kept().problems()).singleElement().asString().contains("no primary network");
 
         put(
                 TARGET,
@@ -49,7 +49,7 @@ class KeptAddressesTest extends NetworkScene {
 
         assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm"))
                 .contains(Map.of("network.kubevirt.io/addresses", "{\"default\":[\"10.9.0.7\"]}"));
-        assertThat(kept().findings()).isEmpty();
+        assertThat(kept().problems()).isEmpty();
         assertThat(kept().remarks())
                 .singleElement()
                 .asString()
@@ -77,9 +77,9 @@ class KeptAddressesTest extends NetworkScene {
         pod(TARGET, "stranger", there + ": 10.2.0.7");
 
         assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm")).contains(Map.of());
-        assertThat(kept().findings())
+        assertThat(kept().problems())
                 .singleElement()
-                .matches(finding -> !finding.prevents())
+                .matches(problem -> !problem.prevents())
                 .asString()
                 .contains("has taken 10.2.0.7");
     }

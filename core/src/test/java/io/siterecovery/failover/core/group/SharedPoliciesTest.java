@@ -71,15 +71,15 @@ class SharedPoliciesTest extends NetworkScene {
     void a_workload_that_only_the_other_site_has_is_not_cut_off() {
         put(TARGET, ResourceKind.POD, "{metadata: {name: wiki, labels: {app: wiki}}}");
         assertThat(synced()).doesNotContain("deny");
-        assertThat(included().findings())
+        assertThat(included().problems())
                 .singleElement()
-                .matches(finding -> finding.prevents())
+                .matches(problem -> problem.prevents())
                 .asString()
                 .contains("would cut off pod wiki on cluster2");
 
         put(TARGET, POLICY, ALLOW.formatted("wiki", "app: wiki"));
         assertThat(synced()).contains("deny");
-        assertThat(included().findings()).isEmpty();
+        assertThat(included().problems()).isEmpty();
     }
 
     @Test
@@ -87,7 +87,7 @@ class SharedPoliciesTest extends NetworkScene {
         put(TARGET, ResourceKind.POD, "{metadata: {name: wiki}}");
         put(TARGET, POLICY, ALLOW.formatted("deny" + COPY, "app: web"));
         assertThat(synced()).doesNotContain("deny");
-        assertThat(included().findings()).singleElement().matches(finding -> finding.prevents());
+        assertThat(included().problems()).singleElement().matches(problem -> problem.prevents());
         assertThat(ReachableCondition.emergencyWarnings(observe(), SOURCE))
                 .singleElement()
                 .asString()
@@ -117,7 +117,7 @@ class SharedPoliciesTest extends NetworkScene {
 
         assertThat(synced()).isEmpty();
         assertThat(included().policiesToCreate()).isEmpty();
-        assertThat(included().findings())
+        assertThat(included().problems())
                 .singleElement()
                 .asString()
                 .contains("would cut off VM office");

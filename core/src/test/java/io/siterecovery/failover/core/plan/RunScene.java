@@ -7,9 +7,9 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
 import io.siterecovery.failover.core.testfailover.ProbeState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryDecisionSpec;
@@ -139,7 +139,7 @@ abstract class RunScene {
         end(WEB, "Completed");
     }
 
-    RunDecision decide(Answer... answers) {
+    RunDecision decide(UserDecision... answers) {
         RunDecision decision =
                 policy(
                         new RunObservation(
@@ -282,8 +282,8 @@ abstract class RunScene {
 
     /** Returns the state and message of the decision. */
     String answer(@Nullable String user, String step, int attempt, Action action) {
-        Answer decision =
-                new Answer(
+        UserDecision decision =
+                new UserDecision(
                         "answer",
                         "uid-" + run.decisions().size(),
                         new RecoveryDecisionSpec("run", "run", step, attempt, action, "why"),

@@ -116,7 +116,7 @@ final class ProtectionModel {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new Machine.Seen(
+                new Machine.Observed(
                         use,
                         vmGeneration,
                         halted && !guest,

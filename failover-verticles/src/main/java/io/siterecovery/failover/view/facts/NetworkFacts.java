@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * watches or computes them on demand. Confined to the deployment's context.
  */
 public final class NetworkFacts {
-    private record Place(ClusterId site, String namespace) {}
+    private record Scope(ClusterId site, String namespace) {}
 
     /**
      * The objects of one watch. Decisions get a snapshot, which is made when it is first needed.
@@ -45,7 +45,7 @@ public final class NetworkFacts {
         }
     }
 
-    private final Map<Place, Map<ResourceKind, Watched>> locations = new HashMap<>();
+    private final Map<Scope, Map<ResourceKind, Watched>> locations = new HashMap<>();
     private final Map<GroupId, NetworkObservation.Dns> dns = new HashMap<>();
     private final Map<GroupId, Selection> selections = new HashMap<>();
     private final Runnable outdated;
@@ -62,7 +62,7 @@ public final class NetworkFacts {
     public SiteObjects at(ClusterId site, String namespace) {
         Map<ResourceKind, Listing> listings = new HashMap<>();
         locations
-                .getOrDefault(new Place(site, namespace), Map.of())
+                .getOrDefault(new Scope(site, namespace), Map.of())
                 .forEach((kind, watched) -> listings.put(kind, watched.listing()));
         return new SiteObjects(listings);
     }
@@ -95,14 +95,14 @@ public final class NetworkFacts {
 
     public void forget(ClusterId site, ResourceKind kind, String namespace) {
         locations.computeIfPresent(
-                new Place(site, namespace),
+                new Scope(site, namespace),
                 (_, kinds) -> kinds.remove(kind) != null && kinds.isEmpty() ? null : kinds);
         outdated.run();
     }
 
     private Watched watched(ClusterId site, ResourceKind kind, String namespace) {
         return locations
-                .computeIfAbsent(new Place(site, namespace), _ -> new HashMap<>())
+                .computeIfAbsent(new Scope(site, namespace), _ -> new HashMap<>())
                 .computeIfAbsent(kind, _ -> new Watched());
     }
 

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Bugs in selectors, included resources and DNS names. The name of each starts with the invariant
- * that must find it.
+ * Bugs in selectors, included resources and DNS names. The first word of each name tells the test
+ * which invariant must find it.
  */
 final class NetworkMutants {
 

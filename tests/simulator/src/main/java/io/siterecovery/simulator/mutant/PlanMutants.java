@@ -13,8 +13,8 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.plan.RunObservation;
-import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
+import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
 import io.siterecovery.failover.core.testfailover.ProbeState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec;
@@ -37,7 +37,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Bugs in recovery runs. The name of each starts with the invariant that must find it. */
+/**
+ * Bugs in recovery runs. The first word of each name tells the test which invariant must find it.
+ */
 final class PlanMutants {
 
     private interface Alteration {
@@ -115,7 +117,7 @@ final class PlanMutants {
                                                         decision ->
                                                                 with(
                                                                         decision,
-                                                                        Answer::user,
+                                                                        UserDecision::user,
                                                                         Optional.of(
                                                                                 Author.ofUser(
                                                                                                 PlanRules

@@ -262,8 +262,8 @@ public final class IncludedResources {
      * What comparing the objects does not show: missing permissions and kinds, and copies that the
      * other site does not serve.
      */
-    public List<SyncProblem> findings() {
-        List<SyncProblem> findings = new ArrayList<>();
+    public List<SyncProblem> problems() {
+        List<SyncProblem> problems = new ArrayList<>();
         for (ClusterId site : List.of(from, to)) {
             List<ResourceKind> forbidden =
                     features.watchedKinds().stream()
@@ -273,7 +273,7 @@ public final class IncludedResources {
                                                     == Listing.State.FORBIDDEN)
                             .toList();
             if (!forbidden.isEmpty()) {
-                findings.add(
+                problems.add(
                         new SyncProblem.Missing(
                                 id(ResourceKind.PROTECTION_GROUP, observed.group().name()),
                                 "lacks its network resources, because the control plane may not watch %s on %s. Apply rbac-network.yaml there"
@@ -288,35 +288,35 @@ public final class IncludedResources {
         for (ResourceKind kind : features.syncedKinds()) {
             chosen(kind)
                     .map(ObjectSummary::name)
-                    .forEach(name -> problem(kind, name).ifPresent(findings::add));
+                    .forEach(name -> problem(kind, name).ifPresent(problems::add));
             if (isListed() && isComparable(kind)) {
-                findings.addAll(
+                problems.addAll(
                         PodSelection.POLICIES.contains(kind)
                                 ? withheld(kind)
                                 : absentBackends(kind));
             }
         }
-        return findings;
+        return problems;
     }
 
     private List<SyncProblem> withheld(ResourceKind kind) {
         PolicyCopies copies = policies(kind);
-        List<SyncProblem> findings = new ArrayList<>();
+        List<SyncProblem> problems = new ArrayList<>();
         for (JsonNode policy : copies.all().toList()) {
             ObjectRef id = id(kind, ObjectSummary.name(policy));
             copies.obstacle(policy)
                     .map(why -> "is not synced: " + why)
                     .ifPresent(
                             why ->
-                                    findings.add(
+                                    problems.add(
                                             new SyncProblem.Missing(
                                                     id, why, copies.selectsMember(policy))));
         }
-        return findings;
+        return problems;
     }
 
     private List<SyncProblem> absentBackends(ResourceKind kind) {
-        List<SyncProblem> findings = new ArrayList<>();
+        List<SyncProblem> problems = new ArrayList<>();
         for (JsonNode route : chosen(kind).toList()) {
             ObjectRef id = id(kind, ObjectSummary.name(route));
             needs(kind, route).stream()
@@ -326,9 +326,9 @@ public final class IncludedResources {
                             name ->
                                     "forwards to Service %s, which the group does not include. Create it on %s"
                                             .formatted(name, to))
-                    .forEach(why -> findings.add(new SyncProblem.Missing(id, why, false)));
+                    .forEach(why -> problems.add(new SyncProblem.Missing(id, why, false)));
         }
-        return findings;
+        return problems;
     }
 
     private boolean staysAbsent(String service) {

@@ -47,7 +47,7 @@ public final class KeptAddresses {
     private final SiteObjects target;
     private final boolean enabled;
     private final Map<ObjectRef, Map<String, String>> requests = new HashMap<>();
-    private final List<SyncProblem> findings = new ArrayList<>();
+    private final List<SyncProblem> problems = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
 
     public KeptAddresses(GroupObservation observed, ClusterId from) {
@@ -95,8 +95,8 @@ public final class KeptAddresses {
     }
 
     /** Addresses that could be kept once a user has fixed something. */
-    public List<SyncProblem> findings() {
-        return findings;
+    public List<SyncProblem> problems() {
+        return problems;
     }
 
     /** Addresses that cannot be kept on their kind of network. */
@@ -167,7 +167,7 @@ public final class KeptAddresses {
                             boolean isUsers = own.test(key);
                             obstacle.ifPresent(
                                     why ->
-                                            findings.add(
+                                            problems.add(
                                                     new SyncProblem.Missing(
                                                             id,
                                                             (isUsers

@@ -79,7 +79,7 @@ public final class GroupReport {
 
     private @Nullable List<Condition> shared;
 
-    /** The current sync target and the findings for it. */
+    /** The current sync target and its problems. */
     private record SyncState(Optional<ClusterId> at, SyncResult found) {}
 
     public GroupReport(GroupObservation observed) {
@@ -276,7 +276,7 @@ public final class GroupReport {
         SyncState known = syncState;
         if (known == null) {
             Optional<ClusterId> at = SyncDirection.of(observed).map(Direction::to);
-            // Findings are stale once their site is no longer the sync target.
+            // Problems are stale once their site is no longer the sync target.
             boolean current = at.isPresent() && observed.definitions().site().equals(at);
             known = new SyncState(at, current ? observed.definitions() : SyncResult.NONE);
             syncState = known;

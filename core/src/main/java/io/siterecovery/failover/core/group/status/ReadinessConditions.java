@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * Computes the {@code ReadyForFailover} and {@code Synced} conditions. They continuously report
  * what a dry run would, as far as that is possible without querying an API server.
  *
- * @param found sync findings for the standby site
+ * @param found sync problems for the standby site
  * @param warnings warnings about the active site, such as a disk without a replica
  * @param failure the validation errors, if they leave the group without any valid member
  */
@@ -92,7 +92,7 @@ record ReadinessConditions(
     }
 
     private Condition withFindings(String status, Refusal why) {
-        List<String> also = findings();
+        List<String> also = caveats();
         return condition(
                 READY,
                 status,
@@ -147,7 +147,7 @@ record ReadinessConditions(
 
     /** Remarks that a dry run reports in addition. */
     List<String> remarks() {
-        List<String> remarks = findings();
+        List<String> remarks = caveats();
         new TestHistory(observed)
                 .estimate()
                 .ifPresent(e -> remarks.add("estimate: " + e.described()));
@@ -155,15 +155,15 @@ record ReadinessConditions(
     }
 
     /** Findings that do not prevent a failover, but that users should know before it. */
-    private List<String> findings() {
-        List<String> findings = new ArrayList<>();
-        paused().ifPresent(findings::add);
-        if (!found.findings().isEmpty()) {
-            findings.add("some resources are out of sync; see the " + SYNCED + " condition");
+    private List<String> caveats() {
+        List<String> caveats = new ArrayList<>();
+        paused().ifPresent(caveats::add);
+        if (!found.problems().isEmpty()) {
+            caveats.add("some resources are out of sync; see the " + SYNCED + " condition");
         }
-        findings.addAll(found.waiting());
-        findings.addAll(warnings);
-        return findings;
+        caveats.addAll(found.waiting());
+        caveats.addAll(warnings);
+        return caveats;
     }
 
     private Optional<String> paused() {
@@ -191,8 +191,8 @@ record ReadinessConditions(
                             + " reachable, and no failover is in progress");
         }
         ClusterId site = found.site().get();
-        if (!found.findings().isEmpty()) {
-            boolean prevents = found.findings().stream().anyMatch(ReadinessConditions::isNotCopied);
+        if (!found.problems().isEmpty()) {
+            boolean prevents = found.problems().stream().anyMatch(ReadinessConditions::isNotCopied);
             return condition(
                     SYNCED,
                     "False",
@@ -201,7 +201,7 @@ record ReadinessConditions(
                             + ": "
                             + String.join(
                                     "; ",
-                                    found.findings().stream().map(SyncResult::described).toList()));
+                                    found.problems().stream().map(SyncResult::described).toList()));
         }
         return found.compared()
                 ? condition(
@@ -216,12 +216,12 @@ record ReadinessConditions(
                 : condition(SYNCED, "Unknown", "Copying", "syncing resources to " + site);
     }
 
-    private static boolean isNotCopied(SyncProblem finding) {
-        ResourceKind kind = finding.id().kind();
-        return finding.prevents()
+    private static boolean isNotCopied(SyncProblem problem) {
+        ResourceKind kind = problem.id().kind();
+        return problem.prevents()
                 || ((ResourceKind.NETWORKING.contains(kind)
                                 || kind.equals(ResourceKind.PROTECTION_GROUP))
-                        && (finding instanceof SyncProblem.Missing
-                                || finding instanceof SyncProblem.Refused));
+                        && (problem instanceof SyncProblem.Missing
+                                || problem instanceof SyncProblem.Refused));
     }
 }

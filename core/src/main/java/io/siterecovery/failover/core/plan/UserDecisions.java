@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
-import io.siterecovery.failover.core.plan.RunObservation.Answer;
+import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Applies RecoveryDecisions. One counts only for the attempt that it names, and only while the run
  * waits for that attempt.
  */
-public final class Answers {
+public final class UserDecisions {
 
     private static final RecoveryDecisionStatus ACCEPTED =
             new RecoveryDecisionStatus(RecoveryDecisionStatus.ACCEPTED, null);
@@ -30,13 +30,13 @@ public final class Answers {
     private final RunDraft draft;
     private final ActionSteps actions;
 
-    Answers(RunDraft draft, ActionSteps actions) {
+    UserDecisions(RunDraft draft, ActionSteps actions) {
         this.draft = draft;
         this.actions = actions;
     }
 
     /** The status of a decision whose run does not exist, has not started, or has ended. */
-    public static RecoveryDecisionStatus withoutOpenRun(Answer decision, Optional<Run> run) {
+    public static RecoveryDecisionStatus withoutOpenRun(UserDecision decision, Optional<Run> run) {
         return run.filter(ended -> isRecorded(decision, ended.decisions())).isPresent()
                 ? ACCEPTED
                 : ignored(
@@ -44,7 +44,7 @@ public final class Answers {
                                 .formatted(decision.spec().run()));
     }
 
-    RecoveryDecisionStatus apply(Answer decision) {
+    RecoveryDecisionStatus apply(UserDecision decision) {
         if (isRecorded(decision, draft.decisions)) {
             return ACCEPTED;
         }
@@ -122,7 +122,7 @@ public final class Answers {
         return draft.status();
     }
 
-    private Optional<String> objection(Answer decision) {
+    private Optional<String> objection(UserDecision decision) {
         RecoveryDecisionSpec spec = decision.spec();
         if (!spec.runUid().equals(draft.run.meta().uid())) {
             return Optional.of(
@@ -152,7 +152,7 @@ public final class Answers {
         return actions.approvers(step).flatMap(users -> objectionToUser(decision, step, users));
     }
 
-    private Optional<String> objectionToUser(Answer decision, Step step, List<String> users) {
+    private Optional<String> objectionToUser(UserDecision decision, Step step, List<String> users) {
         return switch (decision.spec().action()) {
             case APPROVE, REJECT ->
                     decision.user().isEmpty()
@@ -203,7 +203,7 @@ public final class Answers {
                 .orElse("an approval that nobody can give, because of notRequester");
     }
 
-    private static boolean isRecorded(Answer userDecision, List<Decision> decisions) {
+    private static boolean isRecorded(UserDecision userDecision, List<Decision> decisions) {
         return decisions.stream().anyMatch(decision -> decision.uid().equals(userDecision.uid()));
     }
 

@@ -42,7 +42,7 @@ import org.apache.kafka.common.KafkaFuture;
  * One run of the process that manages deployments. It may end at any of its writes, and sends
  * nothing afterwards.
  */
-final class StewardProcess implements AutoCloseable {
+final class TenantManagerProcess implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final Set<String> KUBERNETES_WRITES =
@@ -89,7 +89,7 @@ final class StewardProcess implements AutoCloseable {
     /**
      * @param run different for each run
      */
-    StewardProcess(TwoSites world, Configuration configuration, int run) throws Exception {
+    TenantManagerProcess(TwoSites world, Configuration configuration, int run) throws Exception {
         String user = "steward-" + run;
         world.quorum
                 .faults()

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /**
  * Orders that must be refused: every field missing, null, of another type, too long, and hostile.
  */
-final class BadOrders {
+final class InvalidRequests {
 
     /**
      * An order, or a change of a deployment, that must be refused.
@@ -30,7 +30,7 @@ final class BadOrders {
     private final ObjectNode good;
     private final List<Bad> all = new ArrayList<>();
 
-    private BadOrders(ObjectNode good) {
+    private InvalidRequests(ObjectNode good) {
         this.good = good;
     }
 
@@ -38,7 +38,7 @@ final class BadOrders {
      * @param good a valid order
      */
     static List<Bad> all(ObjectNode good) {
-        BadOrders bad = new BadOrders(good);
+        InvalidRequests bad = new InvalidRequests(good);
         bad.notEvenAnOrder();
         bad.misfits();
         bad.kubeconfigs();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-class LatestBeatsTest {
+class LatestHeartbeatsTest {
 
     private static final Map<String, RoutedBeat> FIRST = Map.of();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Test failovers, as the product documents print them. */
-class RehearsalE2E {
+class TestFailoverE2E {
 
     private static final String PRINTED =
             """
@@ -54,7 +54,7 @@ class RehearsalE2E {
 
     private final FailoverWorld in;
 
-    RehearsalE2E(FailoverWorld in) {
+    TestFailoverE2E(FailoverWorld in) {
         this.in = in;
     }
 

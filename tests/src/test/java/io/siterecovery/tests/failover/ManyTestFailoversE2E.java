@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Twenty groups are tested at once, in a world of their own. */
-class ManyRehearsalsE2E {
+class ManyTestFailoversE2E {
 
     private static final int GROUPS = 20;
     private static final String NAMESPACE = "production";
@@ -30,7 +30,7 @@ class ManyRehearsalsE2E {
     @Test
     @Tag("full")
     void no_disk_is_suspended_while_another_snapshot_is_taken() throws IOException {
-        try (FailoverWorld in = new FailoverWorld(ManyRehearsalsE2E::world)) {
+        try (FailoverWorld in = new FailoverWorld(ManyTestFailoversE2E::world)) {
             allowNamespaces(in);
             in.primary.apply(
                     all(n -> group(CANONICAL, NAMESPACE, "group-" + n, "group-" + n + "-vm-1")));
@@ -38,7 +38,7 @@ class ManyRehearsalsE2E {
                     .forEach(n -> healthy(in.primary, NAMESPACE, "group-" + n));
             Set<String> production = Set.copyOf(in.world.drbd().resources().names());
             long begun = System.nanoTime();
-            in.dr.apply(all(ManyRehearsalsE2E::test));
+            in.dr.apply(all(ManyTestFailoversE2E::test));
             in.dr.ok(
                     "wait",
                     "--for=jsonpath={.status.removedAt}",

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Many groups move during random faults. A seed determines the faults and their times. */
 @Tag("lengthy")
-class TroubledE2E {
+class RandomFaultsE2E {
 
     private static final List<Trouble> FAULTS = List.of(Trouble.values());
     private static final int GROUPS = 4;
@@ -45,7 +45,7 @@ class TroubledE2E {
     }
 
     private static void move(int failovers, Random random) {
-        try (FailoverWorld in = new FailoverWorld(TroubledE2E::world)) {
+        try (FailoverWorld in = new FailoverWorld(RandomFaultsE2E::world)) {
             groups().forEach(
                             g ->
                                     in.primary.apply(

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills the control plane or LINSTOR's controller at a chosen call of a test failover. Production
  * must take writes again soon, and no copy may reach it.
  */
-class KilledRehearsalE2E {
+class KilledTestFailoverE2E {
 
     /**
      * Less than the 150 s for which a call to LINSTOR can hang, so writes must resume without
@@ -91,7 +91,7 @@ class KilledRehearsalE2E {
     private Set<String> production = Set.of();
     private long begun;
 
-    KilledRehearsalE2E(FailoverWorld in) {
+    KilledTestFailoverE2E(FailoverWorld in) {
         this.in = in;
         this.linstor = in.world.linstor();
     }

@@ -16,7 +16,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.kafka.KafkaEvents;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.tenants.api.TenantManager;
-import io.siterecovery.tests.platform.BadOrders.Bad;
+import io.siterecovery.tests.platform.InvalidRequests.Bad;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hostile orders are refused with a reason. They have no effect and use few resources. */
-class HostileOrdersIT {
+class HostileRequestsIT {
 
     private static final ResourceKind CLUSTER_ROLE_BINDING =
             new ResourceKind(
@@ -128,7 +128,7 @@ class HostileOrdersIT {
                         .replaceAll("(?s).*certificate-authority-data: (\\S+).*", "$1");
         ObjectNode good = request(HostileKubeconfigs.good(authority));
         Map<String, String> kubeconfigs = HostileKubeconfigs.all(authority, trap);
-        List<Bad> bodies = BadOrders.all(good);
+        List<Bad> bodies = InvalidRequests.all(good);
         assertThat(kubeconfigs).hasSizeGreaterThanOrEqualTo(60);
         // The end-to-end tests of groups cover more than two hundred malformed resources.
         assertThat(bodies).hasSizeGreaterThanOrEqualTo(280);
