@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -172,20 +173,13 @@ class DrbdActionsIT {
         drbd.healLink(HOME, DR);
         DrbdResourceState winner =
                 state(DR, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
-        DrbdResourceState loser =
-                state(HOME, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
         Generation kept = generation(winner).orElseThrow();
-        Generation discarded = generation(loser).orElseThrow();
-        assertThat(discarded.divergedFrom(kept)).isTrue();
 
-        DrbdActionRequest discard =
-                send(
-                        DISCARD_DIVERGED_DATA,
-                        loser,
-                        new Expected(List.of(), false, discarded, kept),
-                        "prod",
-                        "shop");
-        result(discard, RUNNING);
+        // The first StandAlone report may not count the last writes yet. The agent refuses its
+        // generation then, and publishes the current one.
+        AtomicReference<DrbdActionRequest> accepted = new AtomicReference<>();
+        await().atMost(TIMEOUT).untilAsserted(() -> accepted.set(startDiscard(kept)));
+        DrbdActionRequest discard = Objects.requireNonNull(accepted.get());
         result(send(CONNECT, winner, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
         result(discard, SUCCEEDED);
         state(
@@ -208,6 +202,22 @@ class DrbdActionsIT {
 
         result(send(RELEASE_FROZEN_SOURCE, frozen, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
         assertThat(drbd.isFrozen(HOME, "pvc-frozen")).isFalse();
+    }
+
+    private static DrbdActionRequest startDiscard(Generation kept) throws Exception {
+        DrbdResourceState loser =
+                state(HOME, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
+        Generation discarded = generation(loser).orElseThrow();
+        assertThat(discarded.divergedFrom(kept)).isTrue();
+        DrbdActionRequest discard =
+                send(
+                        DISCARD_DIVERGED_DATA,
+                        loser,
+                        new Expected(List.of(), false, discarded, kept),
+                        "prod",
+                        "shop");
+        result(discard, RUNNING);
+        return discard;
     }
 
     private static void protect(String namespace, String deployment) {
