@@ -185,6 +185,8 @@
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
             <groups>${unit.tests}</groups>
+            <!-- The default also matches Test*, and so integration tests such as TestFailoverE2E. -->
+            <includes><include>**/*Test.java</include></includes>
           </configuration>
         </plugin>
         <plugin>
