@@ -17,5 +17,5 @@ import org.junit.platform.suite.api.Suite;
 class AllTroublesE2E {
 
     static final String TROUBLES =
-            ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledRehearsal|Protection|Reachability|Rehearsal|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|Troubled|TwoClusters)E2E";
+            ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledTestFailover|Protection|RandomFaults|Reachability|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
 }
