@@ -31,7 +31,15 @@ public final class ValidateCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the ProtectionGroup.")
     private String group = "";
 
-    @Mixin private final Connection clusters = new Connection();
+    @Mixin private final Connection clusters;
+
+    public ValidateCommand() {
+        this(new Connection());
+    }
+
+    ValidateCommand(Connection clusters) {
+        this.clusters = clusters;
+    }
 
     @Override
     public Integer call() {

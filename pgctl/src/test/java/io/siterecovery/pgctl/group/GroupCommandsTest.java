@@ -82,6 +82,21 @@ class GroupCommandsTest {
     }
 
     @Test
+    void validation_of_an_invalid_group_shows_no_check_as_passed() throws Exception {
+        for (ObjectNode group : List.of(original, copy)) {
+            condition(group, Group.READY, "True", "Ready");
+            condition(group, Group.INVALID, "True", "Invalid");
+            group.withObject("/status/conditions/1").put("message", "PVC db-data does not exist");
+        }
+
+        assertThat(clusters.run(ValidateCommand::new, "pg", "web")).isEqualTo(1);
+
+        assertThat(clusters.printed())
+                .contains("Validation failed", "PVC db-data does not exist", "Not ready")
+                .doesNotContain("PVCs are bound", "Geo-replication enabled", "Storage class");
+    }
+
+    @Test
     void removal_edits_the_original_and_drops_dependencies() throws Exception {
         assertThat(remove("db", "--yes")).isZero();
 
