@@ -33,7 +33,9 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
         CAPACITY,
         QUOTA,
         /** The nodes, their virt-handlers or their node agents are not ready. */
-        NOT_READY;
+        NOT_READY,
+        /** KubeVirt creates a new VMI only after the previous one is gone. */
+        VMI_TERMINATING;
 
         /** Whether it rests on the expected size of pods, which may be wrong. */
         public boolean isEstimate() {
@@ -43,7 +45,7 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
 
     /** Whether it usually clears without a user, so that a request waits for that. */
     public boolean isTemporary() {
-        return cause == Cause.NOT_READY;
+        return cause == Cause.NOT_READY || cause == Cause.VMI_TERMINATING;
     }
 
     public String qualifiedName() {
@@ -85,6 +87,8 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
                             + override;
             case QUOTA -> "raise the limit there" + override;
             case NOT_READY -> "find out why the nodes there are not ready";
+            case VMI_TERMINATING ->
+                    "wait until the VMI there is gone. If it stays, check its node and its finalizers";
         };
     }
 

@@ -128,6 +128,14 @@ public record StartCheck(
                 unknown);
     }
 
+    /** Adds obstacles that do not depend on the nodes. */
+    public StartCheck and(List<Obstacle> more, Demand.Ignored override) {
+        List<Obstacle> blocking = new ArrayList<>(obstacles);
+        List<Obstacle> overridden = new ArrayList<>(ignored);
+        more.forEach(one -> (override.covers(one.cause()) ? overridden : blocking).add(one));
+        return new StartCheck(blocking, overridden, suspend, unknown);
+    }
+
     /** What a user should know of a check that refuses nothing. */
     public List<String> remarks(String site) {
         List<String> remarks = new ArrayList<>();

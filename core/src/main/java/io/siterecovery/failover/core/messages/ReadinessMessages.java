@@ -85,9 +85,7 @@ final class ReadinessMessages {
             case ReadinessCause.SiteUnreachable c -> siteUnreachable(c);
             case ReadinessCause.CannotStart c ->
                     Message.of(
-                                    c.lacksRoom()
-                                            ? Reason.INSUFFICIENT_CAPACITY
-                                            : Reason.NO_FIT_NODE,
+                                    reason(c),
                                     "some VMs of %s cannot start on %s",
                                     c.group(),
                                     c.target())
@@ -190,6 +188,15 @@ final class ReadinessMessages {
                 : message.next(
                         "if %s is down, start an emergency failover. To do so, %s",
                         c.site(), Commands.runEmergency(c.group(), c.target()));
+    }
+
+    private static Reason reason(ReadinessCause.CannotStart cause) {
+        return switch (cause.first()) {
+            case CAPACITY, QUOTA -> Reason.INSUFFICIENT_CAPACITY;
+            case VMI_TERMINATING -> Reason.VMI_TERMINATING;
+            case REQUIREMENTS, REPLICA_NODE, ANTI_AFFINITY, CORDONED, NOT_READY ->
+                    Reason.NO_FIT_NODE;
+        };
     }
 
     /** Each missing resource is a detail of its own, so that no command in one is truncated. */

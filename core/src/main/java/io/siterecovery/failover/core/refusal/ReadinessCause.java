@@ -37,12 +37,12 @@ public sealed interface ReadinessCause extends Cause {
             implements ReadinessCause {}
 
     /**
-     * @param lacksRoom capacity or quota is the first thing to fix
+     * @param first the cause to deal with first
      */
     record CannotStart(
             GroupId group,
             ClusterId target,
-            boolean lacksRoom,
+            Obstacle.Cause first,
             String remedy,
             List<String> obstacles)
             implements ReadinessCause {
@@ -51,7 +51,7 @@ public sealed interface ReadinessCause extends Cause {
             return new CannotStart(
                     group,
                     target,
-                    Obstacle.firstCause(obstacles).isEstimate(),
+                    Obstacle.firstCause(obstacles),
                     Obstacle.remedy(obstacles),
                     Obstacle.describe(obstacles, Obstacle::vm));
         }

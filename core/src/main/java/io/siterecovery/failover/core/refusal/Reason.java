@@ -53,6 +53,7 @@ public enum Reason {
     UNKNOWN_CLUSTER("UnknownCluster"),
     UNKNOWN_GROUP("UnknownGroup"),
     UNSAFE_TO_REMOVE_TAINTS("UnsafeToRemoveTaints"),
+    VMI_TERMINATING("VmiTerminating"),
     VOLUME_ATTACHED("VolumeAttached");
 
     private final String value;

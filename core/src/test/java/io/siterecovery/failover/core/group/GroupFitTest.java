@@ -23,8 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a group reports when its VM could not start at the standby site. */
 class GroupFitTest extends GroupScene {
@@ -65,6 +68,46 @@ class GroupFitTest extends GroupScene {
         assertThat(is("ReadyForEmergency")).startsWith("Unknown").contains("n2 is not ready");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Running, false, Unknown VmiTerminating",
+        "Running, true, Unknown VmiTerminating",
+        "Failed, true, Unknown VmiTerminating",
+        "Succeeded, false, True"
+    })
+    void a_group_is_not_ready_while_a_previous_vmi_blocks_the_start(
+            String phase, boolean deleted, String readiness) {
+        target.instanceRuns = true;
+        target.instancePhase = phase;
+        target.instanceDeleted = deleted ? NOW : null;
+        assertThat(is("ReadyForFailover")).startsWith(readiness);
+
+        target.groupAnnotations.put(ApiGroups.IGNORE_OBSTACLES, "all");
+        assertThat(is("ReadyForFailover")).startsWith("True");
+    }
+
+    @Test
+    void an_emergency_failover_names_a_terminating_vmi_and_proceeds() {
+        target.instanceRuns = true;
+        target.instanceDeleted = NOW;
+        ObservedGroup before = new GroupReport(observe()).preflightInput(Optional.of(TARGET), true);
+        assertThat(before.obstacles()).isEmpty();
+        assertThat(before.remarks())
+                .contains(
+                        "would wait to start on cluster2: vm: the previous VMI is still terminating");
+
+        target.up();
+        assertThat(observe().site(TARGET).orElseThrow().members().getFirst().problem())
+                .isEqualTo("its previous VMI is still terminating");
+    }
+
+    @Test
+    void a_vm_that_was_not_recovered_may_wait_for_its_previous_vmi() {
+        target.instanceRuns = true;
+        ownership = Optional.of(AT_SOURCE.withMoreNotRecovered(Set.of("vm")));
+        assertThat(new GroupFit(observe()).check(TARGET).obstacles()).isEmpty();
+    }
+
     @Test
     void the_quota_that_the_sync_has_read_counts() {
         var none = new RemainingQuota.Bound("ResourceQuota q", RemainingQuota.VMS, 0, false);
@@ -92,6 +135,7 @@ class GroupFitTest extends GroupScene {
     @Test
     void a_vm_that_its_owner_keeps_off_needs_no_node() {
         targetHas(Sites.cordoned());
+        target.instanceRuns = true;
         vmPower = "Owner";
         source.down();
         assertThat(new GroupFit(observe()).check(TARGET).obstacles()).isEmpty();

@@ -250,13 +250,15 @@ public abstract class GroupScene {
         /** The live migration that took the VM to another cluster. */
         String migratedBy = "";
 
-        /** The other members of the group. */
         @Nullable String lockedBy;
 
+        /** The other members of the group. */
         List<Member> others = List.of();
+
         @Nullable List<String> addedClaims;
         String instancePhase = "Running";
         Instant instanceStarted = NOW;
+        @Nullable Instant instanceDeleted;
         Optional<FencingToken> claim = Optional.empty();
         Optional<FencingToken> fencedBy = Optional.empty();
         Optional<Boolean> fenceHolds = Optional.of(true);
@@ -383,7 +385,12 @@ public abstract class GroupScene {
                             ? Optional.of(
                                     new VirtualMachineInstanceFact(
                                             new ObjectMeta(
-                                                    "vmi", "5", 1, instanceStarted, null, Map.of()),
+                                                    "vmi",
+                                                    "5",
+                                                    1,
+                                                    instanceStarted,
+                                                    instanceDeleted,
+                                                    Map.of()),
                                             instancePhase,
                                             host,
                                             true,

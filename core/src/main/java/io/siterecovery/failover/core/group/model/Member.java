@@ -95,6 +95,11 @@ public record Member(
         return vm.filter(VirtualMachineFact::halted).isPresent();
     }
 
+    /** Whether a VMI that has to end still exists. The VM cannot start until it is gone. */
+    public boolean isTerminating() {
+        return instance.filter(i -> i.meta().deleting() || (halted() && !i.isFinal())).isPresent();
+    }
+
     boolean hasPendingStart() {
         return vm.filter(VirtualMachineFact::hasPendingStart).isPresent();
     }
@@ -162,6 +167,9 @@ public record Member(
     public String problem() {
         if (halted() || power() == Power.UP) {
             return "";
+        }
+        if (isTerminating()) {
+            return "its previous VMI is still terminating";
         }
         Optional<String> status =
                 vm.map(VirtualMachineFact::printableStatus)

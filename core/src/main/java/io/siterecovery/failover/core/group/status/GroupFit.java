@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group.status;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Demand.Ignored;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
@@ -48,23 +49,46 @@ public record GroupFit(GroupObservation observed) {
     public StartCheck check(ClusterId target, Usage usage) {
         return observed.site(target)
                 .filter(Site::known)
-                .map(site -> StartCheck.of(site.nodes(), usage, List.of(starting(target))))
+                .map(
+                        site ->
+                                StartCheck.of(site.nodes(), usage, List.of(starting(target)))
+                                        .and(terminating(site), ignored()))
                 .orElse(StartCheck.CLEAR);
     }
 
     /** The VMs that a failover would start at a site. */
     public List<Demand> starting(ClusterId target) {
+        return demands(
+                target,
+                startsAt(target)
+                        .and(vm -> vm.launchers().stream().allMatch(pod -> pod.node() == null)));
+    }
+
+    private Predicate<Member> startsAt(ClusterId target) {
         Optional<Site> site = observed.site(target);
         Optional<Site> source = observed.site(observed.otherThan(target));
         if (site.isEmpty() || source.isEmpty()) {
-            return List.of();
+            return _ -> false;
         }
         IdleVms idle = new IdleVms(observed);
-        return demands(
-                target,
-                vm ->
-                        vm.launchers().stream().allMatch(pod -> pod.node() == null)
-                                && !idle.isIntentionallyStoppedAfter(source.get(), site.get(), vm));
+        return vm -> !idle.isIntentionallyStoppedAfter(source.get(), site.get(), vm);
+    }
+
+    /** A VM that was not recovered is down already, so it loses nothing by waiting for its VMI. */
+    private List<Obstacle> terminating(Site target) {
+        Set<String> down =
+                observed.ownership().map(o -> o.ownership().notRecovered()).orElse(Set.of());
+        return target.members().stream()
+                .filter(vm -> vm.isTerminating() && !down.contains(vm.name()))
+                .filter(startsAt(target.cluster()))
+                .map(
+                        vm ->
+                                new Obstacle(
+                                        observed.group().namespace(),
+                                        vm.name(),
+                                        Obstacle.Cause.VMI_TERMINATING,
+                                        "the previous VMI is still terminating"))
+                .toList();
     }
 
     /** All VMs that exist at a site. A test starts a copy of each. */
@@ -74,16 +98,19 @@ public record GroupFit(GroupObservation observed) {
 
     private List<Demand> demands(ClusterId target, Predicate<Member> which) {
         LauncherSizes sizes = new LauncherSizes(observed);
-        Ignored ignored =
-                overrides().stream()
-                        .map(value -> OVERRIDES.getOrDefault(value, Ignored.NOTHING))
-                        .max(Ignored::compareTo)
-                        .orElse(Ignored.NOTHING);
+        Ignored ignored = ignored();
         return observed.site(target).stream()
                 .flatMap(site -> site.members().stream())
                 .filter(vm -> vm.demand().isPresent() && which.test(vm))
                 .map(vm -> vm.demand().orElseThrow().with(sizes.of(vm), ignored))
                 .toList();
+    }
+
+    private Ignored ignored() {
+        return overrides().stream()
+                .map(value -> OVERRIDES.getOrDefault(value, Ignored.NOTHING))
+                .max(Ignored::compareTo)
+                .orElse(Ignored.NOTHING);
     }
 
     /** Says so if the override has a value that overrides nothing. */
