@@ -300,7 +300,6 @@ final class VmPlayer implements WorkQueue.Work {
         return done;
     }
 
-    /** A Running VMI with closed devices has lost its guest, because its node lost power. */
     private boolean keepRunning(VmKey key, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
         waiting.remove(key);
@@ -318,6 +317,17 @@ final class VmPlayer implements WorkQueue.Work {
         if (!launcher.deleteOthers(key, vmi) || !attacher.detachElsewhere(key, node)) {
             return false;
         }
+        if (hasGuest(key, vmi)) {
+            return !KubeVirt.hasNewAgent(vmi)
+                    || ClusterApi.await(
+                            instances.setStatus(
+                                    key, vmi, Map.of("conditions", List.of(READY, AGENT_ANSWERS))));
+        }
+        return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
+    }
+
+    /** A Running VMI with closed devices has lost its guest, because its node lost power. */
+    private boolean hasGuest(VmKey key, GenericKubernetesResource vmi) {
         var disks = new ArrayList<Disk>();
         for (String name : KubeVirt.pvcs(vmi)) {
             view.claims
@@ -325,13 +335,8 @@ final class VmPlayer implements WorkQueue.Work {
                     .flatMap(c -> binder.volumeFor(c).map(v -> new Disk(c, v)))
                     .ifPresent(disks::add);
         }
-        if (attacher.isOpen(key, drbdDisks(disks), node)) {
-            return !KubeVirt.hasNewAgent(vmi)
-                    || ClusterApi.await(
-                            instances.setStatus(
-                                    key, vmi, Map.of("conditions", List.of(READY, AGENT_ANSWERS))));
-        }
-        return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
+        String node = Objects.requireNonNullElse(KubeVirt.nodeName(vmi), "");
+        return attacher.isOpen(key, drbdDisks(disks), node);
     }
 
     // --- stop ---
@@ -363,7 +368,7 @@ final class VmPlayer implements WorkQueue.Work {
         waiting.remove(key);
 
         boolean shutsDown = KubeVirt.isRunning(vmi) && !launcher.isKilled(key);
-        if (shutsDown && KubeVirt.hangs(vmi)) {
+        if (shutsDown && KubeVirt.hangs(vmi) && hasGuest(key, vmi)) {
             return true;
         }
         Duration grace = shutsDown ? delays.vmStop() : Duration.ZERO;

@@ -205,6 +205,16 @@ final class PlayersWorld implements AutoCloseable {
         human.resource(vm).create();
     }
 
+    void setHanging(String name, boolean hangs) {
+        human.genericKubernetesResources(KubeVirt.VMI)
+                .inNamespace(NAMESPACE)
+                .withName(name)
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\":{\"annotations\":{\"%s\":%s}}}"
+                                .formatted(WorkloadPlayers.HANGS, hangs ? "\"true\"" : "null"));
+    }
+
     void setRunning(String vm, boolean running) {
         patch(vm, "{\"spec\":{\"running\":%s}}".formatted(running));
     }

@@ -116,20 +116,13 @@ class WorkloadPlayersIT {
         one.vm("vm-1", true, "disk-1");
         soon().until(() -> one.runs("vm-1"));
 
-        var instance =
-                one.human
-                        .genericKubernetesResources(KubeVirt.VMI)
-                        .inNamespace(PlayersWorld.NAMESPACE)
-                        .withName("vm-1");
-        PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
-        String hangs = "{\"metadata\":{\"annotations\":{\"%s\":%s}}}";
-        instance.patch(merge, hangs.formatted(WorkloadPlayers.HANGS, "\"true\""));
+        one.setHanging("vm-1", true);
         one.setRunning("vm-1", false);
         soon().until(() -> one.shown("vm-1").equals("Stopping"));
         assertThat(drbd.canWrite("alpha", "disk-1")).isTrue();
 
         long begun = System.nanoTime();
-        instance.patch(merge, hangs.formatted(WorkloadPlayers.HANGS, "null"));
+        one.setHanging("vm-1", false);
         soon().until(() -> !drbd.isOpen("alpha", "disk-1"));
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isGreaterThan(Duration.ofSeconds(1));
@@ -310,6 +303,21 @@ class WorkloadPlayersIT {
                                     && one.runs("vm-8");
                         });
         assertThat(drbd.canWrite("alpha", "disk-8")).isTrue();
+    }
+
+    @Test
+    void power_loss_ends_a_guest_that_hangs_in_its_shutdown() {
+        replicated("disk-hung", "alpha");
+        one.disk("disk-hung");
+        one.vm("vm-hung", true, "disk-hung");
+        soon().until(() -> one.runs("vm-hung"));
+        one.setHanging("vm-hung", true);
+        one.setRunning("vm-hung", false);
+        soon().until(() -> one.shown("vm-hung").equals("Stopping"));
+
+        drbd.powerOff("alpha");
+        drbd.powerOn("alpha");
+        soon().until(() -> one.isStopped("vm-hung", "pv-disk-hung"));
     }
 
     @Test

@@ -61,9 +61,6 @@ class SiteRecoveryE2E {
             in.world.powerOn("cluster1");
             primaryIsOff = false;
             awaitPrimary("Healthy");
-            // The sandbox's hung guest would outlast the power cut. Its VMI may be gone already.
-            in.primary.run(
-                    "annotate", "vmi", "vm-database", "-n", "default", WorkloadPlayers.HANGS + "-");
             Kubectl.Answer back = pgctl.type("failback --all --yes");
             assertThat(back.code()).as(back.text()).isZero();
             assertThat(back.text()).contains("7 of 7 VMs failed back");
@@ -109,8 +106,13 @@ class SiteRecoveryE2E {
         assertThat(pgctl.type("plan run shop --name too-late --yes --no-wait").code()).isZero();
         await().atMost(TIMEOUT)
                 .until(
-                        () -> FailoverWorld.phase(in.primary, "default", "prod-vm-1"),
-                        String::isEmpty);
+                        () ->
+                                in.primary.field(
+                                        "vm",
+                                        "vm-database",
+                                        "default",
+                                        "{.status.printableStatus}"),
+                        "Stopping"::equals);
         losePrimary();
 
         Kubectl.Answer alone = pgctl.confirm("failover rest -n production --emergency");
