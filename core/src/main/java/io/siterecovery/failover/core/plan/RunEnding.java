@@ -48,8 +48,7 @@ final class RunEnding {
                     "%s%s recovered on %s, but a part of the plan could not be resolved: %s"
                             .formatted(
                                     early,
-                                    Lists.names(draft.groups())
-                                            + (draft.groups().size() == 1 ? " was" : " were"),
+                                    groupsWere(draft),
                                     run.target(),
                                     Lists.first(run.unresolved(), "; ")));
             return;
@@ -70,11 +69,13 @@ final class RunEnding {
                                             Lists.names(missing)));
             return;
         }
+        // A run that lists its groups may cover only a part of its plan.
+        String subject = run.spec().groups() == null ? "all groups were" : groupsWere(draft);
         String done =
                 early
                         + (run.isTest()
                                 ? "copies of all groups ran on "
-                                : "all groups were recovered on ")
+                                : subject + " recovered on ")
                         + run.target();
         List<Step> failed = failedChecks(draft);
         List<Step> doubtful =
@@ -96,6 +97,10 @@ final class RunEnding {
         } else {
             draft.end(Phase.COMPLETED, Result.VERIFIED, done + ", and the service was verified");
         }
+    }
+
+    private static String groupsWere(RunDraft draft) {
+        return Lists.names(draft.groups()) + (draft.groups().size() == 1 ? " was" : " were");
     }
 
     static void rolledBack(RunDraft draft, List<Step> stranded, Source source) {

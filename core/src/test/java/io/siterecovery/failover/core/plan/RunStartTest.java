@@ -131,6 +131,14 @@ class RunStartTest extends RunScene {
     }
 
     @Test
+    void a_run_for_a_part_of_its_plan_names_what_it_recovered() {
+        start("'type':'emergency','groups':[{'namespace':'shop','name':'web'}]");
+        end(WEB, "Completed");
+
+        assertThat(run.status().message()).isEqualTo("shop/web was recovered on west");
+    }
+
+    @Test
     void an_emergency_without_any_group_is_refused() {
         stages = FRONT.replace("tier", "tear");
 
