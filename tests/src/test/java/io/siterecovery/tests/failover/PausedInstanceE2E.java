@@ -126,13 +126,13 @@ class PausedInstanceE2E {
                 .create("elsewhere", 1 << 20, NODES, new Options(Protocol.C, Quorum.MAJORITY));
         betweenNodes(drbd::cutLink);
         try {
-            String tainted = "{range .items[?(@.spec.taints)]}{.metadata.name} {end}";
-            await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    in.dr.ok("get", "nodes", "-o", "jsonpath=" + tainted)
-                                            .strip()
-                                            .equals(String.join(" ", NODES)));
+            String taints = "jsonpath={.spec.taints[*].key}";
+            for (String node : NODES) {
+                await().atMost(TIMEOUT)
+                        .until(
+                                () -> in.dr.ok("get", "node", node, "-o", taints).strip(),
+                                "drbd.linbit.com/lost-quorum"::equals);
+            }
             asleep(in, "RemovingTaints", move, move::request, () -> {});
             move.completes();
         } finally {

@@ -55,6 +55,7 @@ class TwoClustersE2E {
             vms.runs(in.primary, "shop");
             assertThat(vms.lost()).isEmpty();
 
+            long returned = System.nanoTime();
             in.world.powerOn("cluster2");
             signal("CONT", controlPlane);
             await().atMost(TIMEOUT)
@@ -62,7 +63,12 @@ class TwoClustersE2E {
             assertThat(phase(in.primary, NAMESPACE, "shop")).isEqualTo("Running");
             in.quorum.ok("delete", "groupownership", "ledger.shop", "-n", QUORUM, "--timeout=60s");
             healthy(in.primary, NAMESPACE, "shop");
-            assertThat(phase(in.dr, NAMESPACE, "shop")).isEmpty();
+            // The VMI of the guest that lost power stays until KubeVirt has started there.
+            await().atMost(TIMEOUT).until(() -> phase(in.dr, NAMESPACE, "shop"), String::isEmpty);
+            assertThat(VmHistories.runs(in.world.apiServer("cluster2")))
+                    .filteredOn(run -> run.vm().equals(NAMESPACE + "/shop"))
+                    .isNotEmpty()
+                    .allMatch(run -> run.from() < returned);
 
             in.quorum.apply(failover(CANONICAL, QUORUM, "last", "shop", "cluster2"));
             completes(in.quorum, QUORUM, "last");
