@@ -62,7 +62,7 @@ const scenarios = {
     await row(page, 'web-shop').getByRole('button', { name: 'Kebab toggle' }).click();
     await see(page, 'You do not have permission to start failovers.');
     for (const name of ['Fail over', 'Test failover', 'Edit', 'Delete'])
-      assert.ok(await page.getByRole('menuitem', { name }).isDisabled(), name);
+      assert.ok(await page.getByRole('menuitem', { name: new RegExp(`^${name}`) }).isDisabled(), name);
     await inspect(page, 'viewer-menu', ['desktop']);
   },
 
