@@ -104,6 +104,28 @@ final class ChosenNodes {
         }
     }
 
+    /** Why the VM must keep running: no node would take it on its new disks. */
+    Optional<String> restartWaits(ObservedRequest request) {
+        ClusterId here = new ClusterId(observer.here(request));
+        SiteObjectName vm = vmOf(request);
+        // On its original disks, the VM is no longer tied to the node of its replicas.
+        List<String> replicas = request.deleting() ? List.of() : chosen(here.name(), request);
+        return observer.fact(here.name(), request)
+                .map(VirtualMachineFact::definition)
+                .filter(_ -> observer.runs(here.name(), request))
+                .map(definition -> views.demand(here, vm, definition))
+                .map(
+                        demand ->
+                                demand.among(
+                                        replicas.size() == 1 ? Set.copyOf(replicas) : Set.of(),
+                                        Map.of()))
+                .flatMap(demand -> StartCheck.onRestart(views.nodes(here), demand))
+                .map(
+                        obstacle ->
+                                "the VM is not restarted yet, because it could not start again on %s: %s. The request continues once this is fixed"
+                                        .formatted(here, obstacle.detail()));
+    }
+
     private Set<String> accepted(String cluster, Demand demand) {
         return StartCheck.nodesFor(views.nodes(new ClusterId(cluster)), demand);
     }

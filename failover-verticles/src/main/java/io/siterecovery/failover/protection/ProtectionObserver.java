@@ -204,7 +204,7 @@ final class ProtectionObserver {
                 .orElse(here(request) + " or " + there(request));
     }
 
-    private Optional<VirtualMachineFact> fact(String cluster, ObservedRequest request) {
+    Optional<VirtualMachineFact> fact(String cluster, ObservedRequest request) {
         return view.get(
                 VirtualMachineFact.class,
                 cluster,
@@ -213,7 +213,7 @@ final class ProtectionObserver {
                 request.spec().vmName());
     }
 
-    private boolean runs(String cluster, ObservedRequest request) {
+    boolean runs(String cluster, ObservedRequest request) {
         return view.get(
                         VirtualMachineInstanceFact.class,
                         cluster,

@@ -215,7 +215,7 @@ public final class ProtectionRequests implements Capability {
                                         .map(claim -> new Disk(claim, claim, null))
                                         .toList()),
                         turns.copyWaits(request),
-                        turns.restartWaits(request),
+                        turns.restartWaits(request).or(() -> nodes.restartWaits(request)),
                         observer.group(request),
                         machine,
                         disks,

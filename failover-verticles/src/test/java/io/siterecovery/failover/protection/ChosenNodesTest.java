@@ -170,6 +170,32 @@ class ChosenNodesTest {
                         "requires a node with the replicas of all its disks, which are on a and b");
     }
 
+    @Test
+    void a_running_vm_is_not_restarted_while_the_node_of_its_replica_is_tainted() {
+        ObservedRequest db = vm("db", 8);
+        nodeAt("east", "a", memory(64), "drbd.linbit.com/lost-quorum:NoSchedule");
+        nodeAt("east", "b", memory(64));
+        put(
+                "east",
+                ResourceKind.DRBD_VOLUME,
+                "shop",
+                "db",
+                new CustomResourceFact(meta("db"), List.of(), tree("{}"), tree("{nodeName: a}")));
+        assertThat(nodes.restartWaits(db)).as("a stopped VM loses nothing").isEmpty();
+
+        put(
+                "east",
+                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                "shop",
+                "db",
+                new VirtualMachineInstanceFact(meta("u"), "Running", "a", true, null));
+        assertThat(nodes.restartWaits(db).orElseThrow())
+                .contains("could not start again on east", "drbd.linbit.com/lost-quorum");
+
+        nodeAt("east", "a", memory(64));
+        assertThat(nodes.restartWaits(db)).isEmpty();
+    }
+
     private Demand demand(String vm) {
         return services.views().demand(WEST, new SiteObjectName("shop", vm), definition(vm));
     }
@@ -264,8 +290,13 @@ class ChosenNodesTest {
     }
 
     private void node(String name, Map<String, Long> allocatable, String... taints) {
+        nodeAt("west", name, allocatable, taints);
+    }
+
+    private void nodeAt(
+            String cluster, String name, Map<String, Long> allocatable, String... taints) {
         put(
-                "west",
+                cluster,
                 ResourceKind.NODE,
                 "",
                 name,

@@ -111,7 +111,7 @@ class KilledProtectionE2E {
         ProtectedVms vms = ProtectedVms.start(in, "chat");
         in.world.cutReplication();
         try {
-            in.quorum.apply(request("chat"));
+            waitsUntilItToleratesTheQuorumTaint(vms, "chat");
             vms.reaches("chat", "Syncing");
             vms.runs(in.primary, "chat");
             String guest = vms.guest("chat");
@@ -134,6 +134,27 @@ class KilledProtectionE2E {
         assertThat(claim(in.primary, "chat")).isEqualTo("chat-disk");
         vms.runs(in.primary, "chat");
         assertThat(vms.lost()).isEmpty();
+    }
+
+    /** The LINSTOR disks on the same nodes lose their quorum with the link. */
+    private void waitsUntilItToleratesTheQuorumTaint(ProtectedVms vms, String vm) {
+        String taint = "drbd.linbit.com/lost-quorum";
+        String guest = vms.guest(vm);
+        String node = in.primary.field("vmi", vm, NAMESPACE, "{.status.nodeName}");
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> in.primary.ok("get", "node", node, "-o", "jsonpath={.spec.taints}"),
+                        taints -> taints.contains(taint));
+        in.quorum.apply(request(vm));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(vms.message(vm)).contains("could not start again", taint));
+        assertThat(vms.guest(vm)).isEqualTo(guest);
+        String patch =
+                """
+                {"spec": {"template": {"spec": {"tolerations": [{"key": "%s", "operator": "Exists"}]}}}}"""
+                        .formatted(taint);
+        in.primary.ok("patch", "vm", vm, "-n", NAMESPACE, "--type=merge", "-p", patch);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -60,6 +61,7 @@ final class NodeRules {
 
     private final Demand demand;
     private final Nodes nodes;
+    private final Predicate<String> isPassed;
     private final Map<String, Long> requests;
     private final Set<String> available = new HashSet<>();
     private final Map<State, Set<String>> unavailable = new EnumMap<>(State.class);
@@ -68,6 +70,14 @@ final class NodeRules {
     private final Map<String, List<String>> unsuitable = new TreeMap<>();
 
     NodeRules(Demand demand, Nodes nodes) {
+        this(demand, nodes, key -> key.startsWith(OF_DRBD) || nodes.passedTaints().contains(key));
+    }
+
+    /**
+     * @param isPassed by its key, whether a taint is out of the way by the time the VM starts
+     */
+    NodeRules(Demand demand, Nodes nodes, Predicate<String> isPassed) {
+        this.isPassed = isPassed;
         this.demand = demand;
         this.nodes = nodes;
         this.requests = demand.requests();
@@ -270,8 +280,7 @@ final class NodeRules {
     private List<String> blocking(NodeFact node) {
         return node.taints().stream()
                 .filter(taint -> !taint.endsWith(":PreferNoSchedule") && !isTolerated(taint))
-                .filter(taint -> !nodes.passedTaints().contains(key(taint)))
-                .filter(taint -> !taint.startsWith(OF_DRBD) && !key(taint).equals(MEMORY_PRESSURE))
+                .filter(taint -> !isPassed.test(key(taint)) && !key(taint).equals(MEMORY_PRESSURE))
                 .toList();
     }
 

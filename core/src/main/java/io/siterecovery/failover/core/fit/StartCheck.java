@@ -99,6 +99,16 @@ public record StartCheck(
     }
 
     /**
+     * What would keep a running VM from starting again. It frees its own room, but every taint
+     * counts, because only a failover removes any.
+     */
+    public static Optional<Obstacle> onRestart(Nodes nodes, Demand vm) {
+        return nodes.byName().isEmpty()
+                ? Optional.empty()
+                : new NodeRules(vm, nodes, _ -> false).obstacle();
+    }
+
+    /**
      * The obstacle that a VM has only because of an edit. Nodes that are cordoned or not ready must
      * not hide it, so both definitions are also checked as if those nodes had returned.
      */
