@@ -353,8 +353,8 @@
             <version>3.11.0</version>
             <configuration>
               <java>
-                <includes><include>src/*/java/**/*.java</include></includes>
-                <googleJavaFormat><version>${google-java-format.version}</version><style>AOSP</style></googleJavaFormat>
+                <includes><include>src/**/*.java</include></includes>
+                <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
                 <removeUnusedImports/>
               </java>
             </configuration>

@@ -6,12 +6,12 @@ package io.siterecovery.pgctl;
  */
 final class Training {
 
-    public static void main(String... arguments) {
-        int groups = Pgctl.run("get", "pg", "-A");
-        int given = Pgctl.run("get", "pg", "-A", "--kubeconfig", arguments[0]);
-        int status = Pgctl.run("status");
-        System.exit(groups + given + status);
-    }
+  public static void main(String... arguments) {
+    int groups = Pgctl.run("get", "pg", "-A");
+    int given = Pgctl.run("get", "pg", "-A", "--kubeconfig", arguments[0]);
+    int status = Pgctl.run("status");
+    System.exit(groups + given + status);
+  }
 
-    private Training() {}
+  private Training() {}
 }

@@ -15,46 +15,46 @@ import org.jspecify.annotations.Nullable;
  */
 final class LatestHeartbeats {
 
-    private static final class Waiting {
-        private Map<String, RoutedBeat> heartbeats;
+  private static final class Waiting {
+    private Map<String, RoutedBeat> heartbeats;
 
-        Waiting(Map<String, RoutedBeat> heartbeats) {
-            this.heartbeats = heartbeats;
-        }
+    Waiting(Map<String, RoutedBeat> heartbeats) {
+      this.heartbeats = heartbeats;
     }
+  }
 
-    private final Executor tenant;
-    private final Consumer<Map<String, RoutedBeat>> reader;
-    private @Nullable Waiting waiting;
+  private final Executor tenant;
+  private final Consumer<Map<String, RoutedBeat>> reader;
+  private @Nullable Waiting waiting;
 
-    /**
-     * @param tenant runs its tasks in their order
-     */
-    LatestHeartbeats(Executor tenant, Consumer<Map<String, RoutedBeat>> reader) {
-        this.tenant = tenant;
-        this.reader = reader;
+  /**
+   * @param tenant runs its tasks in their order
+   */
+  LatestHeartbeats(Executor tenant, Consumer<Map<String, RoutedBeat>> reader) {
+    this.tenant = tenant;
+    this.reader = reader;
+  }
+
+  /** The latest heartbeat of each node. */
+  synchronized void add(Map<String, RoutedBeat> heartbeats) {
+    if (waiting != null) {
+      waiting.heartbeats = heartbeats;
+      return;
     }
+    Waiting next = new Waiting(heartbeats);
+    waiting = next;
+    tenant.execute(() -> reader.accept(take(next)));
+  }
 
-    /** The latest heartbeat of each node. */
-    synchronized void add(Map<String, RoutedBeat> heartbeats) {
-        if (waiting != null) {
-            waiting.heartbeats = heartbeats;
-            return;
-        }
-        Waiting next = new Waiting(heartbeats);
-        waiting = next;
-        tenant.execute(() -> reader.accept(take(next)));
-    }
+  /** A state was handed to the tenant's thread. Later heartbeats may confirm it. */
+  synchronized void stateFollows() {
+    waiting = null;
+  }
 
-    /** A state was handed to the tenant's thread. Later heartbeats may confirm it. */
-    synchronized void stateFollows() {
-        waiting = null;
+  private synchronized Map<String, RoutedBeat> take(Waiting next) {
+    if (next.equals(waiting)) {
+      waiting = null;
     }
-
-    private synchronized Map<String, RoutedBeat> take(Waiting next) {
-        if (next.equals(waiting)) {
-            waiting = null;
-        }
-        return next.heartbeats;
-    }
+    return next.heartbeats;
+  }
 }

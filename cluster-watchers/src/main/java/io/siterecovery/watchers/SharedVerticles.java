@@ -16,45 +16,45 @@ import java.util.function.Supplier;
  */
 final class SharedVerticles<V extends VerticleBase> {
 
-    private static final class Entry<V> {
-        final V verticle;
-        final Future<String> deployed;
-        int users;
+  private static final class Entry<V> {
+    final V verticle;
+    final Future<String> deployed;
+    int users;
 
-        Entry(V verticle, Future<String> deployed) {
-            this.verticle = verticle;
-            this.deployed = deployed;
-        }
+    Entry(V verticle, Future<String> deployed) {
+      this.verticle = verticle;
+      this.deployed = deployed;
     }
+  }
 
-    private final Map<String, Entry<V>> entries = new HashMap<>();
+  private final Map<String, Entry<V>> entries = new HashMap<>();
 
-    /** Adds a user of a key; completes when the verticle has started. */
-    synchronized Future<V> enter(Vertx vertx, String key, Supplier<V> make) {
-        Entry<V> entry = entries.computeIfAbsent(key, none -> deploy(vertx, make.get()));
-        entry.users++;
-        return entry.deployed.map(id -> entry.verticle);
+  /** Adds a user of a key; completes when the verticle has started. */
+  synchronized Future<V> enter(Vertx vertx, String key, Supplier<V> make) {
+    Entry<V> entry = entries.computeIfAbsent(key, none -> deploy(vertx, make.get()));
+    entry.users++;
+    return entry.deployed.map(id -> entry.verticle);
+  }
+
+  /** Removes a user. Must be called once for each {@link #enter}. */
+  synchronized void leave(Vertx vertx, String key) {
+    Entry<V> entry = entries.get(key);
+    if (entry != null && --entry.users == 0) {
+      entries.remove(key);
+      entry.deployed.onSuccess(vertx::undeploy);
     }
+  }
 
-    /** Removes a user. Must be called once for each {@link #enter}. */
-    synchronized void leave(Vertx vertx, String key) {
-        Entry<V> entry = entries.get(key);
-        if (entry != null && --entry.users == 0) {
-            entries.remove(key);
-            entry.deployed.onSuccess(vertx::undeploy);
-        }
-    }
-
-    private static <V extends VerticleBase> Entry<V> deploy(Vertx vertx, V verticle) {
-        Promise<String> deployed = Promise.promise();
-        // A verticle deployed from a tenant's context would be undeployed with that tenant.
-        Thread.startVirtualThread(
-                () ->
-                        vertx.deployVerticle(
-                                        verticle,
-                                        new DeploymentOptions()
-                                                .setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
-                                .onComplete(deployed));
-        return new Entry<>(verticle, deployed.future());
-    }
+  private static <V extends VerticleBase> Entry<V> deploy(Vertx vertx, V verticle) {
+    Promise<String> deployed = Promise.promise();
+    // A verticle deployed from a tenant's context would be undeployed with that tenant.
+    Thread.startVirtualThread(
+        () ->
+            vertx
+                .deployVerticle(
+                    verticle,
+                    new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+                .onComplete(deployed));
+    return new Entry<>(verticle, deployed.future());
+  }
 }

@@ -10,25 +10,25 @@ import io.vertx.core.Future;
  */
 public final class WatchersModule implements ServiceModule {
 
-    private final SharedVerticles<SiteStates> sites = new SharedVerticles<>();
-    private final SharedVerticles<CommonObjects> clusters = new SharedVerticles<>();
+  private final SharedVerticles<SiteStates> sites = new SharedVerticles<>();
+  private final SharedVerticles<CommonObjects> clusters = new SharedVerticles<>();
 
-    @Override
-    public String name() {
-        return "cluster-watchers";
-    }
+  @Override
+  public String name() {
+    return "cluster-watchers";
+  }
 
-    /**
-     * Starts before the modules that read facts. They would otherwise trust the completeness that
-     * an earlier run published.
-     */
-    @Override
-    public int order() {
-        return -100;
-    }
+  /**
+   * Starts before the modules that read facts. They would otherwise trust the completeness that an
+   * earlier run published.
+   */
+  @Override
+  public int order() {
+    return -100;
+  }
 
-    @Override
-    public Future<? extends TenantPart> start(TenantContext tenant) {
-        return new TenantWatchers(tenant, sites, clusters).start();
-    }
+  @Override
+  public Future<? extends TenantPart> start(TenantContext tenant) {
+    return new TenantWatchers(tenant, sites, clusters).start();
+  }
 }

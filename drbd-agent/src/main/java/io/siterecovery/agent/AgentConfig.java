@@ -23,133 +23,130 @@ import java.util.Optional;
  * @param bootId identifies this boot of the node; empty if it is unknown
  */
 public record AgentConfig(
-        String node,
-        String cluster,
-        String siteId,
-        List<String> drbdsetup,
-        List<String> drbdadm,
-        Map<String, String> kafka,
-        Duration statisticsInterval,
-        Duration heartbeatInterval,
-        Optional<KubernetesAccess> kubernetes,
-        Duration notReadyLimit,
-        Duration goneAfter,
-        Optional<KubernetesAccess> actions,
-        String bootId) {
+    String node,
+    String cluster,
+    String siteId,
+    List<String> drbdsetup,
+    List<String> drbdadm,
+    Map<String, String> kafka,
+    Duration statisticsInterval,
+    Duration heartbeatInterval,
+    Optional<KubernetesAccess> kubernetes,
+    Duration notReadyLimit,
+    Duration goneAfter,
+    Optional<KubernetesAccess> actions,
+    String bootId) {
 
-    public static final Duration NOT_READY_LIMIT = Duration.ofMinutes(2);
-    public static final Duration GONE_AFTER = Duration.ofMinutes(10);
-    public static final Duration STATISTICS_INTERVAL = Duration.ofSeconds(5);
-    public static final Duration BEAT_INTERVAL = Duration.ofSeconds(1);
+  public static final Duration NOT_READY_LIMIT = Duration.ofMinutes(2);
+  public static final Duration GONE_AFTER = Duration.ofMinutes(10);
+  public static final Duration STATISTICS_INTERVAL = Duration.ofSeconds(5);
+  public static final Duration BEAT_INTERVAL = Duration.ofSeconds(1);
 
-    public AgentConfig {
-        drbdsetup = List.copyOf(drbdsetup);
-        drbdadm = List.copyOf(drbdadm);
-        kafka = Map.copyOf(kafka);
-    }
+  public AgentConfig {
+    drbdsetup = List.copyOf(drbdsetup);
+    drbdadm = List.copyOf(drbdadm);
+    kafka = Map.copyOf(kafka);
+  }
 
-    /**
-     * A configuration with the default intervals, with drbdadm beside drbdsetup and without a
-     * taint.
-     */
-    public AgentConfig(
-            String node, String siteId, List<String> drbdsetup, Map<String, String> kafka) {
-        this(node, siteId, drbdsetup, kafka, STATISTICS_INTERVAL, BEAT_INTERVAL);
-    }
+  /**
+   * A configuration with the default intervals, with drbdadm beside drbdsetup and without a taint.
+   */
+  public AgentConfig(
+      String node, String siteId, List<String> drbdsetup, Map<String, String> kafka) {
+    this(node, siteId, drbdsetup, kafka, STATISTICS_INTERVAL, BEAT_INTERVAL);
+  }
 
-    /** A configuration with drbdadm beside drbdsetup and without a taint. */
-    public AgentConfig(
-            String node,
-            String siteId,
-            List<String> drbdsetup,
-            Map<String, String> kafka,
-            Duration statisticsInterval,
-            Duration heartbeatInterval) {
-        this(
-                node,
-                siteId,
-                siteId,
-                drbdsetup,
-                drbdadmBeside(drbdsetup),
-                kafka,
-                statisticsInterval,
-                heartbeatInterval,
-                Optional.empty(),
-                NOT_READY_LIMIT,
-                GONE_AFTER,
-                Optional.empty(),
-                "");
-    }
+  /** A configuration with drbdadm beside drbdsetup and without a taint. */
+  public AgentConfig(
+      String node,
+      String siteId,
+      List<String> drbdsetup,
+      Map<String, String> kafka,
+      Duration statisticsInterval,
+      Duration heartbeatInterval) {
+    this(
+        node,
+        siteId,
+        siteId,
+        drbdsetup,
+        drbdadmBeside(drbdsetup),
+        kafka,
+        statisticsInterval,
+        heartbeatInterval,
+        Optional.empty(),
+        NOT_READY_LIMIT,
+        GONE_AFTER,
+        Optional.empty(),
+        "");
+  }
 
-    /** A copy with access to the cluster's API server. */
-    public AgentConfig in(KubernetesAccess access, Duration limit, Duration gone) {
-        return new AgentConfig(
-                node,
-                cluster,
-                siteId,
-                drbdsetup,
-                drbdadm,
-                kafka,
-                statisticsInterval,
-                heartbeatInterval,
-                Optional.of(access),
-                limit,
-                gone,
-                actions,
-                bootId);
-    }
+  /** A copy with access to the cluster's API server. */
+  public AgentConfig in(KubernetesAccess access, Duration limit, Duration gone) {
+    return new AgentConfig(
+        node,
+        cluster,
+        siteId,
+        drbdsetup,
+        drbdadm,
+        kafka,
+        statisticsInterval,
+        heartbeatInterval,
+        Optional.of(access),
+        limit,
+        gone,
+        actions,
+        bootId);
+  }
 
-    /** A copy that runs DRBD actions. */
-    public AgentConfig withActions(KubernetesAccess access) {
-        return new AgentConfig(
-                node,
-                cluster,
-                siteId,
-                drbdsetup,
-                drbdadm,
-                kafka,
-                statisticsInterval,
-                heartbeatInterval,
-                kubernetes,
-                notReadyLimit,
-                goneAfter,
-                Optional.of(access),
-                bootId);
-    }
+  /** A copy that runs DRBD actions. */
+  public AgentConfig withActions(KubernetesAccess access) {
+    return new AgentConfig(
+        node,
+        cluster,
+        siteId,
+        drbdsetup,
+        drbdadm,
+        kafka,
+        statisticsInterval,
+        heartbeatInterval,
+        kubernetes,
+        notReadyLimit,
+        goneAfter,
+        Optional.of(access),
+        bootId);
+  }
 
-    /** A copy for one boot of the node. */
-    public AgentConfig inBoot(String id) {
-        return new AgentConfig(
-                node,
-                cluster,
-                siteId,
-                drbdsetup,
-                drbdadm,
-                kafka,
-                statisticsInterval,
-                heartbeatInterval,
-                kubernetes,
-                notReadyLimit,
-                goneAfter,
-                actions,
-                id);
-    }
+  /** A copy for one boot of the node. */
+  public AgentConfig inBoot(String id) {
+    return new AgentConfig(
+        node,
+        cluster,
+        siteId,
+        drbdsetup,
+        drbdadm,
+        kafka,
+        statisticsInterval,
+        heartbeatInterval,
+        kubernetes,
+        notReadyLimit,
+        goneAfter,
+        actions,
+        id);
+  }
 
-    /**
-     * The command for drbdadm in the directory of drbdsetup; empty if the command does not name
-     * drbdsetup.
-     */
-    static List<String> drbdadmBeside(List<String> drbdsetup) {
-        List<String> drbdadm =
-                drbdsetup.stream()
-                        .map(word -> word.replaceFirst("(^|/)drbdsetup$", "$1drbdadm"))
-                        .toList();
-        return drbdadm.equals(drbdsetup) ? List.of() : drbdadm;
-    }
+  /**
+   * The command for drbdadm in the directory of drbdsetup; empty if the command does not name
+   * drbdsetup.
+   */
+  static List<String> drbdadmBeside(List<String> drbdsetup) {
+    List<String> drbdadm =
+        drbdsetup.stream().map(word -> word.replaceFirst("(^|/)drbdsetup$", "$1drbdadm")).toList();
+    return drbdadm.equals(drbdsetup) ? List.of() : drbdadm;
+  }
 
-    /** Omits the Kafka properties, which contain a password. */
-    @Override
-    public String toString() {
-        return "AgentConfig[node=%s, siteId=%s, drbdsetup=%s]".formatted(node, siteId, drbdsetup);
-    }
+  /** Omits the Kafka properties, which contain a password. */
+  @Override
+  public String toString() {
+    return "AgentConfig[node=%s, siteId=%s, drbdsetup=%s]".formatted(node, siteId, drbdsetup);
+  }
 }

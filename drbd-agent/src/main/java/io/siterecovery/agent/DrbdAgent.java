@@ -24,292 +24,274 @@ import org.slf4j.LoggerFactory;
  */
 public final class DrbdAgent implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DrbdAgent.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DrbdAgent.class);
 
-    private static final Duration GUARD_SOON = Duration.ofMillis(100);
+  private static final Duration GUARD_SOON = Duration.ofMillis(100);
 
-    private static final Duration HISTORY_SOON = Duration.ofSeconds(1);
-    private static final Duration HISTORY_AGAIN = Duration.ofSeconds(10);
+  private static final Duration HISTORY_SOON = Duration.ofSeconds(1);
+  private static final Duration HISTORY_AGAIN = Duration.ofSeconds(10);
 
-    /**
-     * A failover needs the states more than their history, if Kafka accepts them but cannot be
-     * read.
-     */
-    private static final int MAX_HISTORY_FAILURES = 2;
+  /**
+   * A failover needs the states more than their history, if Kafka accepts them but cannot be read.
+   */
+  private static final int MAX_HISTORY_FAILURES = 2;
 
-    private final AgentConfig config;
-    private final AgentLoop loop;
-    private final CommandRunner commands;
-    private final SiteTopic topic;
-    private final UnparsedLines unparsed = new UnparsedLines();
-    private final StreamSupervisor supervisor;
-    private final StatisticsPoller poller;
-    private final StatePublisher publisher;
-    private final HeartbeatSchedule heartbeats;
-    private final RemovedNodeCleaner goneNodes;
-    private final Optional<NodeGuard> guard;
-    private final GenerationPoller generations;
-    private final Optional<NodeActions> actions;
-    private final Optional<ActionTopic> requests;
+  private final AgentConfig config;
+  private final AgentLoop loop;
+  private final CommandRunner commands;
+  private final SiteTopic topic;
+  private final UnparsedLines unparsed = new UnparsedLines();
+  private final StreamSupervisor supervisor;
+  private final StatisticsPoller poller;
+  private final StatePublisher publisher;
+  private final HeartbeatSchedule heartbeats;
+  private final RemovedNodeCleaner goneNodes;
+  private final Optional<NodeGuard> guard;
+  private final GenerationPoller generations;
+  private final Optional<NodeActions> actions;
+  private final Optional<ActionTopic> requests;
 
-    /** States wait for the history, because they replace the only record of disks that differ. */
-    private boolean awaitsHistory = true;
+  /** States wait for the history, because they replace the only record of disks that differ. */
+  private boolean awaitsHistory = true;
 
-    private int historyFailures;
-    private boolean dumpPublished;
-    private boolean guardPlanned;
-    private volatile boolean closed;
+  private int historyFailures;
+  private boolean dumpPublished;
+  private boolean guardPlanned;
+  private volatile boolean closed;
 
-    public DrbdAgent(AgentConfig config) {
-        this.config = config;
-        this.loop = new AgentLoop("drbd-agent-" + config.node(), this::failed);
-        this.commands = new CommandRunner("drbd-commands-" + config.node(), loop);
-        this.topic = new SiteTopic(config);
-        this.supervisor =
-                new StreamSupervisor(
-                        config,
-                        loop,
-                        commands,
-                        unparsed,
-                        new RestartDelay(RestartDelay.MAX),
-                        new FromStream());
-        this.poller = new StatisticsPoller(config, loop, commands, supervisor, this::publish);
-        this.publisher =
-                new StatePublisher(
-                        config,
-                        topic,
-                        loop,
-                        supervisor.incarnation(),
-                        this::report,
-                        this::statesLost);
-        this.heartbeats =
-                new HeartbeatSchedule(
-                        InstantSource.system(),
-                        config.heartbeatInterval(),
-                        publisher::mayBeAwaited,
-                        loop::later,
-                        publisher::sendHeartbeat);
-        this.generations = new GenerationPoller(config, commands, this::publish);
-        this.actions = config.actions().map(this::actions);
-        this.requests =
-                actions.map(
-                        target ->
-                                new ActionTopic(
-                                        config,
-                                        (request, backlog) ->
-                                                loop.execute(
-                                                        () -> target.received(request, backlog))));
-        this.goneNodes = new RemovedNodeCleaner(config, topic, loop);
-        this.guard = config.kubernetes().map(access -> new NodeGuard(config, access, loop));
+  public DrbdAgent(AgentConfig config) {
+    this.config = config;
+    this.loop = new AgentLoop("drbd-agent-" + config.node(), this::failed);
+    this.commands = new CommandRunner("drbd-commands-" + config.node(), loop);
+    this.topic = new SiteTopic(config);
+    this.supervisor =
+        new StreamSupervisor(
+            config, loop, commands, unparsed, new RestartDelay(RestartDelay.MAX), new FromStream());
+    this.poller = new StatisticsPoller(config, loop, commands, supervisor, this::publish);
+    this.publisher =
+        new StatePublisher(
+            config, topic, loop, supervisor.incarnation(), this::report, this::statesLost);
+    this.heartbeats =
+        new HeartbeatSchedule(
+            InstantSource.system(),
+            config.heartbeatInterval(),
+            publisher::mayBeAwaited,
+            loop::later,
+            publisher::sendHeartbeat);
+    this.generations = new GenerationPoller(config, commands, this::publish);
+    this.actions = config.actions().map(this::actions);
+    this.requests =
+        actions.map(
+            target ->
+                new ActionTopic(
+                    config,
+                    (request, backlog) -> loop.execute(() -> target.received(request, backlog))));
+    this.goneNodes = new RemovedNodeCleaner(config, topic, loop);
+    this.guard = config.kubernetes().map(access -> new NodeGuard(config, access, loop));
+  }
+
+  private NodeActions actions(KubernetesAccess access) {
+    NodeActions made =
+        new NodeActions(
+            config.node(),
+            loop,
+            new VolumeOwners(access)::confirm,
+            new ActionRunner(config.drbdsetup(), config.node(), ActionRunner.Timeouts.DEFAULT),
+            resource -> supervisor.view().published(resource),
+            this::publishResult,
+            (resource, peer, bytes) -> supervisor.view().verifyStarted(resource, peer, bytes));
+    made.restarted(supervisor.incarnation());
+    return made;
+  }
+
+  /** Starts the agent without waiting. It runs until it is closed. */
+  public void start() {
+    loop.execute(
+        () ->
+            guard.ifPresentOrElse(
+                first -> first.start(this::startReporting), this::startReporting));
+  }
+
+  /** Waits for the startup taint, because on a busy node all of this competes with it for CPU. */
+  private void startReporting() {
+    if (closed) {
+      return;
     }
+    supervisor.start();
+    loop.execute(heartbeats::send);
+    poller.start();
+    readHistory();
+    goneNodes.start();
+    requests.ifPresent(ActionTopic::start);
+  }
 
-    private NodeActions actions(KubernetesAccess access) {
-        NodeActions made =
-                new NodeActions(
-                        config.node(),
-                        loop,
-                        new VolumeOwners(access)::confirm,
-                        new ActionRunner(
-                                config.drbdsetup(), config.node(), ActionRunner.Timeouts.DEFAULT),
-                        resource -> supervisor.view().published(resource),
-                        this::publishResult,
-                        (resource, peer, bytes) ->
-                                supervisor.view().verifyStarted(resource, peer, bytes));
-        made.restarted(supervisor.incarnation());
-        return made;
-    }
+  /** Stops the child process and discards records that Kafka has not accepted. */
+  @Override
+  public void close() {
+    closed = true;
+    loop.execute(supervisor::stop);
+    requests.ifPresent(ActionTopic::close);
+    loop.close();
+    actions.ifPresent(NodeActions::stop);
+    commands.close();
+    guard.ifPresent(NodeGuard::close);
+    topic.close();
+  }
 
-    /** Starts the agent without waiting. It runs until it is closed. */
-    public void start() {
-        loop.execute(
-                () ->
-                        guard.ifPresentOrElse(
-                                first -> first.start(this::startReporting), this::startReporting));
-    }
+  private void statesLost() {
+    requests.ifPresent(ActionTopic::reopen);
+    supervisor.restartStream("Kafka lost this node's state records");
+  }
 
-    /** Waits for the startup taint, because on a busy node all of this competes with it for CPU. */
-    private void startReporting() {
-        if (closed) {
-            return;
+  private void readHistory() {
+    Thread reading =
+        AgentLoop.daemon(
+            () -> {
+              TopicHistory.Result result = TopicHistory.read(config);
+              loop.execute(() -> remember(result));
+              goneNodes.check(result);
+            },
+            "drbd-history-" + config.node());
+    reading.start();
+  }
+
+  private void remember(TopicHistory.Result result) {
+    switch (result) {
+      case TopicHistory.Result.Read(var nodes, var ownStates) -> {
+        if (awaitsHistory) {
+          supervisor.view().inherit(ownStates);
         }
-        supervisor.start();
-        loop.execute(heartbeats::send);
-        poller.start();
-        readHistory();
-        goneNodes.start();
-        requests.ifPresent(ActionTopic::start);
-    }
-
-    /** Stops the child process and discards records that Kafka has not accepted. */
-    @Override
-    public void close() {
-        closed = true;
-        loop.execute(supervisor::stop);
-        requests.ifPresent(ActionTopic::close);
-        loop.close();
-        actions.ifPresent(NodeActions::stop);
-        commands.close();
-        guard.ifPresent(NodeGuard::close);
-        topic.close();
-    }
-
-    private void statesLost() {
-        requests.ifPresent(ActionTopic::reopen);
-        supervisor.restartStream("Kafka lost this node's state records");
-    }
-
-    private void readHistory() {
-        Thread reading =
-                AgentLoop.daemon(
-                        () -> {
-                            TopicHistory.Result result = TopicHistory.read(config);
-                            loop.execute(() -> remember(result));
-                            goneNodes.check(result);
-                        },
-                        "drbd-history-" + config.node());
-        reading.start();
-    }
-
-    private void remember(TopicHistory.Result result) {
-        switch (result) {
-            case TopicHistory.Result.Read(var nodes, var ownStates) -> {
-                if (awaitsHistory) {
-                    supervisor.view().inherit(ownStates);
-                }
-                TopicHistory.NodeRecords own = nodes.get(config.node());
-                Set<String> gone =
-                        own == null
-                                ? Set.of()
-                                : publisher.found(own.resources(), supervisor.view().names());
-                publisher.send();
-                guard.ifPresent(g -> g.expect(own == null ? Set.of() : own.resources()));
-                LOG.atInfo()
-                        .addKeyValue("node", config.node())
-                        .addKeyValue("earlier", own == null ? 0 : own.resources().size())
-                        .addKeyValue("gone", gone)
-                        .log("read records from previous runs");
-            }
-            case TopicHistory.Result.Refused(String reason) ->
-                    LOG.atWarn()
-                            .addKeyValue("node", config.node())
-                            .addKeyValue("reason", reason)
-                            .log(
-                                    "cannot read the topic, so stale records from previous runs will not be deleted, and a needed verify may be forgotten");
-            case TopicHistory.Result.Failed(String reason) -> {
-                LOG.atDebug()
-                        .addKeyValue("node", config.node())
-                        .addKeyValue("reason", reason)
-                        .log("failed to read the topic; retrying");
-                historyFailures = publisher.isPublishing() ? historyFailures + 1 : 0;
-                if (awaitsHistory && historyFailures < MAX_HISTORY_FAILURES) {
-                    loop.later(HISTORY_SOON, this::readHistory);
-                    return;
-                }
-                if (awaitsHistory) {
-                    LOG.atWarn()
-                            .addKeyValue("node", config.node())
-                            .addKeyValue("reason", reason)
-                            .log("cannot read the topic, so a needed verify may be forgotten");
-                }
-                loop.later(HISTORY_AGAIN, this::readHistory);
-            }
-        }
-        awaitsHistory = false;
-        publish();
-    }
-
-    private final class FromStream implements StreamSupervisor.Listener {
-        @Override
-        public void restarted(String incarnation) {
-            dumpPublished = false;
-            poller.restarted();
-            publisher.restart(incarnation);
-            actions.ifPresent(target -> target.restarted(incarnation));
-            guardSoon();
-        }
-
-        @Override
-        public void read(NodeView view) {
-            publish();
-        }
-    }
-
-    private void publish() {
-        NodeView view = supervisor.view();
-        if (!view.complete()) {
-            return;
-        }
-        NodeView.Changes changes = view.takeChanges();
-        if (dumpPublished) {
-            changes.states().forEach(this::put);
-        } else if (!awaitsHistory) {
-            view.states().forEach(state -> put(state.resource(), Optional.of(state)));
-            dumpPublished = true;
-            endDump(view);
-        }
-        heartbeats.changed();
+        TopicHistory.NodeRecords own = nodes.get(config.node());
+        Set<String> gone =
+            own == null ? Set.of() : publisher.found(own.resources(), supervisor.view().names());
         publisher.send();
-        guardSoon();
-        poller.watch(changes.demoted());
-        generations.poll(view);
-        if (changes.reconfigured()) {
-            poller.options();
-        }
-        if (view.takeNeedsRecheck()) {
-            poller.scheduleRecheck();
-        }
-    }
-
-    private void put(String resource, Optional<DrbdResourceState> state) {
-        publisher.put(
-                resource, actions.isPresent() ? actions.get().observed(resource, state) : state);
-    }
-
-    private void publishResult(String resource) {
-        Optional<DrbdResourceState> state = supervisor.view().published(resource);
-        if (dumpPublished && state.isPresent()) {
-            put(resource, state);
-            publisher.send();
-        }
-    }
-
-    private void guardSoon() {
-        if (guard.isPresent() && !guardPlanned) {
-            guardPlanned = true;
-            loop.later(
-                    GUARD_SOON,
-                    () -> {
-                        guardPlanned = false;
-                        NodeView view = supervisor.view();
-                        boolean module = !supervisor.health().equals(AgentBeat.NO_KERNEL_MODULE);
-                        guard.get().observe(view.complete(), module, view.states());
-                    });
-        }
-    }
-
-    private void endDump(NodeView view) {
-        Set<String> gone = publisher.dumpEnded(view.names());
+        guard.ifPresent(g -> g.expect(own == null ? Set.of() : own.resources()));
         LOG.atInfo()
-                .addKeyValue("node", config.node())
-                .addKeyValue("resources", view.names().size())
-                .addKeyValue("gone", gone.size())
-                .log("received the initial DRBD state");
+            .addKeyValue("node", config.node())
+            .addKeyValue("earlier", own == null ? 0 : own.resources().size())
+            .addKeyValue("gone", gone)
+            .log("read records from previous runs");
+      }
+      case TopicHistory.Result.Refused(String reason) ->
+          LOG.atWarn()
+              .addKeyValue("node", config.node())
+              .addKeyValue("reason", reason)
+              .log(
+                  "cannot read the topic, so stale records from previous runs will not be deleted, and a needed verify may be forgotten");
+      case TopicHistory.Result.Failed(String reason) -> {
+        LOG.atDebug()
+            .addKeyValue("node", config.node())
+            .addKeyValue("reason", reason)
+            .log("failed to read the topic; retrying");
+        historyFailures = publisher.isPublishing() ? historyFailures + 1 : 0;
+        if (awaitsHistory && historyFailures < MAX_HISTORY_FAILURES) {
+          loop.later(HISTORY_SOON, this::readHistory);
+          return;
+        }
+        if (awaitsHistory) {
+          LOG.atWarn()
+              .addKeyValue("node", config.node())
+              .addKeyValue("reason", reason)
+              .log("cannot read the topic, so a needed verify may be forgotten");
+        }
+        loop.later(HISTORY_AGAIN, this::readHistory);
+      }
+    }
+    awaitsHistory = false;
+    publish();
+  }
+
+  private final class FromStream implements StreamSupervisor.Listener {
+    @Override
+    public void restarted(String incarnation) {
+      dumpPublished = false;
+      poller.restarted();
+      publisher.restart(incarnation);
+      actions.ifPresent(target -> target.restarted(incarnation));
+      guardSoon();
     }
 
-    private StatePublisher.Report report() {
-        return new StatePublisher.Report(
-                supervisor.versions().words(),
-                supervisor.health(),
-                unparsed.total(),
-                requests.map(ActionTopic::support).orElse(ActionSupport.DISABLED));
+    @Override
+    public void read(NodeView view) {
+      publish();
     }
+  }
 
-    /**
-     * Handles an internal error. The published states may be wrong, so the agent restarts from an
-     * empty state.
-     */
-    private void failed(RuntimeException bug) {
-        LOG.atError().addKeyValue("node", config.node()).setCause(bug).log("internal error");
-        supervisor.restartStream("internal error in the agent");
+  private void publish() {
+    NodeView view = supervisor.view();
+    if (!view.complete()) {
+      return;
     }
+    NodeView.Changes changes = view.takeChanges();
+    if (dumpPublished) {
+      changes.states().forEach(this::put);
+    } else if (!awaitsHistory) {
+      view.states().forEach(state -> put(state.resource(), Optional.of(state)));
+      dumpPublished = true;
+      endDump(view);
+    }
+    heartbeats.changed();
+    publisher.send();
+    guardSoon();
+    poller.watch(changes.demoted());
+    generations.poll(view);
+    if (changes.reconfigured()) {
+      poller.options();
+    }
+    if (view.takeNeedsRecheck()) {
+      poller.scheduleRecheck();
+    }
+  }
+
+  private void put(String resource, Optional<DrbdResourceState> state) {
+    publisher.put(resource, actions.isPresent() ? actions.get().observed(resource, state) : state);
+  }
+
+  private void publishResult(String resource) {
+    Optional<DrbdResourceState> state = supervisor.view().published(resource);
+    if (dumpPublished && state.isPresent()) {
+      put(resource, state);
+      publisher.send();
+    }
+  }
+
+  private void guardSoon() {
+    if (guard.isPresent() && !guardPlanned) {
+      guardPlanned = true;
+      loop.later(
+          GUARD_SOON,
+          () -> {
+            guardPlanned = false;
+            NodeView view = supervisor.view();
+            boolean module = !supervisor.health().equals(AgentBeat.NO_KERNEL_MODULE);
+            guard.get().observe(view.complete(), module, view.states());
+          });
+    }
+  }
+
+  private void endDump(NodeView view) {
+    Set<String> gone = publisher.dumpEnded(view.names());
+    LOG.atInfo()
+        .addKeyValue("node", config.node())
+        .addKeyValue("resources", view.names().size())
+        .addKeyValue("gone", gone.size())
+        .log("received the initial DRBD state");
+  }
+
+  private StatePublisher.Report report() {
+    return new StatePublisher.Report(
+        supervisor.versions().words(),
+        supervisor.health(),
+        unparsed.total(),
+        requests.map(ActionTopic::support).orElse(ActionSupport.DISABLED));
+  }
+
+  /**
+   * Handles an internal error. The published states may be wrong, so the agent restarts from an
+   * empty state.
+   */
+  private void failed(RuntimeException bug) {
+    LOG.atError().addKeyValue("node", config.node()).setCause(bug).log("internal error");
+    supervisor.restartStream("internal error in the agent");
+  }
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param keyFile its key, PKCS 8 in PEM
  */
 public record KubernetesAccess(
-        URI server,
-        Optional<Path> tokenFile,
-        Optional<Path> authorityFile,
-        Optional<Path> certificateFile,
-        Optional<Path> keyFile) {}
+    URI server,
+    Optional<Path> tokenFile,
+    Optional<Path> authorityFile,
+    Optional<Path> certificateFile,
+    Optional<Path> keyFile) {}

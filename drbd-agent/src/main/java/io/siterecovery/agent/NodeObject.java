@@ -16,129 +16,129 @@ import java.util.TreeSet;
  */
 record NodeObject(JsonNode json) {
 
-    static final String TAINT = "siterecovery.trilio.io/not-ready";
-    static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
-    static final String RELEASE = "siterecovery.trilio.io/drbd-release";
+  static final String TAINT = "siterecovery.trilio.io/not-ready";
+  static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
+  static final String RELEASE = "siterecovery.trilio.io/drbd-release";
 
-    /** The boot ID of the node when the agent last removed the taint. */
-    static final String UNTAINTED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
+  /** The boot ID of the node when the agent last removed the taint. */
+  static final String UNTAINTED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
 
-    /** Annotations of earlier releases, which are removed. */
-    private static final List<String> OBSOLETE =
-            List.of(
-                    "siterecovery.trilio.io/drbd-primaries-nearby",
-                    "siterecovery.trilio.io/drbd-demoted",
-                    "siterecovery.trilio.io/drbd-unreleased");
+  /** Annotations of earlier releases, which are removed. */
+  private static final List<String> OBSOLETE =
+      List.of(
+          "siterecovery.trilio.io/drbd-primaries-nearby",
+          "siterecovery.trilio.io/drbd-demoted",
+          "siterecovery.trilio.io/drbd-unreleased");
 
-    private static final String NO_SCHEDULE = "NoSchedule";
+  private static final String NO_SCHEDULE = "NoSchedule";
 
-    /** The resources that were Primary here, according to the agent's previous run. */
-    Set<String> primaries() {
-        return names(annotation(PRIMARIES));
+  /** The resources that were Primary here, according to the agent's previous run. */
+  Set<String> primaries() {
+    return names(annotation(PRIMARIES));
+  }
+
+  /**
+   * The resources that a user has released; {@code *} for the whole node.
+   *
+   * @param isFirstRead whether the value may be older than this boot, so that it counts only if it
+   *     names the boot
+   */
+  Set<String> released(String bootId, boolean isFirstRead) {
+    if (!bootId.isEmpty() && annotation(RELEASE).contains(bootId)) {
+      return Set.of("*");
     }
+    return isFirstRead ? Set.of() : names(annotation(RELEASE));
+  }
 
-    /**
-     * The resources that a user has released; {@code *} for the whole node.
-     *
-     * @param isFirstRead whether the value may be older than this boot, so that it counts only if
-     *     it names the boot
-     */
-    Set<String> released(String bootId, boolean isFirstRead) {
-        if (!bootId.isEmpty() && annotation(RELEASE).contains(bootId)) {
-            return Set.of("*");
-        }
-        return isFirstRead ? Set.of() : names(annotation(RELEASE));
-    }
+  /**
+   * Whether the node has rebooted since the taint was last removed. False if no boot ID is
+   * recorded.
+   */
+  boolean hasRebooted(String bootId) {
+    return !bootId.isEmpty()
+        && !annotation(UNTAINTED_BOOT).isEmpty()
+        && !annotation(UNTAINTED_BOOT).equals(bootId);
+  }
 
-    /**
-     * Whether the node has rebooted since the taint was last removed. False if no boot ID is
-     * recorded.
-     */
-    boolean hasRebooted(String bootId) {
-        return !bootId.isEmpty()
-                && !annotation(UNTAINTED_BOOT).isEmpty()
-                && !annotation(UNTAINTED_BOOT).equals(bootId);
-    }
+  String uid() {
+    return json.at("/metadata/uid").asText("");
+  }
 
-    String uid() {
-        return json.at("/metadata/uid").asText("");
-    }
+  boolean tainted() {
+    return json.at("/spec/taints").valueStream().anyMatch(NodeObject::isOurs);
+  }
 
-    boolean tainted() {
-        return json.at("/spec/taints").valueStream().anyMatch(NodeObject::isOurs);
+  /**
+   * The JSON patch for the desired state; empty if nothing has to change. A release of the whole
+   * node becomes the boot ID, which the start guard accepts. Any other release is removed.
+   */
+  Optional<ArrayNode> patch(DesiredState desired, String bootId, boolean isFirstRead) {
+    ArrayNode operations = JsonNodeFactory.instance.arrayNode();
+    operation(operations, "test", "/metadata/resourceVersion")
+        .set("value", json.at("/metadata/resourceVersion"));
+    if (desired.tainted() != tainted()) {
+      operation(operations, "add", "/spec/taints").set("value", taints(desired.tainted()));
     }
+    ObjectNode annotations = annotations().remove(OBSOLETE);
+    desired.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
+    if (!desired.tainted() && !bootId.isEmpty()) {
+      annotations.put(UNTAINTED_BOOT, bootId);
+    }
+    boolean isReleased = !bootId.isEmpty() && released(bootId, isFirstRead).contains("*");
+    annotate(annotations, RELEASE, isReleased ? Set.of(bootId) : Set.of());
+    if (!annotations.equals(annotations())) {
+      operation(operations, "add", "/metadata/annotations").set("value", annotations);
+    }
+    return operations.size() > 1 ? Optional.of(operations) : Optional.empty();
+  }
 
-    /**
-     * The JSON patch for the desired state; empty if nothing has to change. A release of the whole
-     * node becomes the boot ID, which the start guard accepts. Any other release is removed.
-     */
-    Optional<ArrayNode> patch(DesiredState desired, String bootId, boolean isFirstRead) {
-        ArrayNode operations = JsonNodeFactory.instance.arrayNode();
-        operation(operations, "test", "/metadata/resourceVersion")
-                .set("value", json.at("/metadata/resourceVersion"));
-        if (desired.tainted() != tainted()) {
-            operation(operations, "add", "/spec/taints").set("value", taints(desired.tainted()));
-        }
-        ObjectNode annotations = annotations().remove(OBSOLETE);
-        desired.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
-        if (!desired.tainted() && !bootId.isEmpty()) {
-            annotations.put(UNTAINTED_BOOT, bootId);
-        }
-        boolean isReleased = !bootId.isEmpty() && released(bootId, isFirstRead).contains("*");
-        annotate(annotations, RELEASE, isReleased ? Set.of(bootId) : Set.of());
-        if (!annotations.equals(annotations())) {
-            operation(operations, "add", "/metadata/annotations").set("value", annotations);
-        }
-        return operations.size() > 1 ? Optional.of(operations) : Optional.empty();
+  private ArrayNode taints(boolean withOurs) {
+    ArrayNode taints = JsonNodeFactory.instance.arrayNode();
+    for (JsonNode taint : json.at("/spec/taints")) {
+      if (!isOurs(taint)) {
+        taints.add(taint);
+      }
     }
+    if (withOurs) {
+      taints.addObject().put("key", TAINT).put("effect", NO_SCHEDULE);
+    }
+    return taints;
+  }
 
-    private ArrayNode taints(boolean withOurs) {
-        ArrayNode taints = JsonNodeFactory.instance.arrayNode();
-        for (JsonNode taint : json.at("/spec/taints")) {
-            if (!isOurs(taint)) {
-                taints.add(taint);
-            }
-        }
-        if (withOurs) {
-            taints.addObject().put("key", TAINT).put("effect", NO_SCHEDULE);
-        }
-        return taints;
-    }
+  private ObjectNode annotations() {
+    return json.at("/metadata/annotations") instanceof ObjectNode annotations
+        ? annotations.deepCopy()
+        : JsonNodeFactory.instance.objectNode();
+  }
 
-    private ObjectNode annotations() {
-        return json.at("/metadata/annotations") instanceof ObjectNode annotations
-                ? annotations.deepCopy()
-                : JsonNodeFactory.instance.objectNode();
+  private static void annotate(ObjectNode annotations, String key, Set<String> names) {
+    if (names.isEmpty()) {
+      annotations.remove(key);
+    } else {
+      annotations.put(key, String.join(",", names));
     }
+  }
 
-    private static void annotate(ObjectNode annotations, String key, Set<String> names) {
-        if (names.isEmpty()) {
-            annotations.remove(key);
-        } else {
-            annotations.put(key, String.join(",", names));
-        }
-    }
+  private String annotation(String key) {
+    return json.path("metadata").path("annotations").path(key).asText("");
+  }
 
-    private String annotation(String key) {
-        return json.path("metadata").path("annotations").path(key).asText("");
-    }
+  private static ObjectNode operation(ArrayNode operations, String op, String path) {
+    return operations.addObject().put("op", op).put("path", path);
+  }
 
-    private static ObjectNode operation(ArrayNode operations, String op, String path) {
-        return operations.addObject().put("op", op).put("path", path);
-    }
+  private static boolean isOurs(JsonNode taint) {
+    return taint.path("key").asText("").equals(TAINT)
+        && taint.path("effect").asText("").equals(NO_SCHEDULE);
+  }
 
-    private static boolean isOurs(JsonNode taint) {
-        return taint.path("key").asText("").equals(TAINT)
-                && taint.path("effect").asText("").equals(NO_SCHEDULE);
+  private static Set<String> names(String text) {
+    Set<String> names = new TreeSet<>();
+    for (String name : text.split(",", -1)) {
+      if (!name.isBlank()) {
+        names.add(name.strip());
+      }
     }
-
-    private static Set<String> names(String text) {
-        Set<String> names = new TreeSet<>();
-        for (String name : text.split(",", -1)) {
-            if (!name.isBlank()) {
-                names.add(name.strip());
-            }
-        }
-        return names;
-    }
+    return names;
+  }
 }

@@ -25,69 +25,65 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KubernetesCallsTest {
 
-    private final List<String> received = new CopyOnWriteArrayList<>();
-    @TempDir private Path folder;
-    private HttpServer server;
-    private KubernetesCalls calls;
+  private final List<String> received = new CopyOnWriteArrayList<>();
+  @TempDir private Path folder;
+  private HttpServer server;
+  private KubernetesCalls calls;
 
-    @BeforeEach
-    void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
-        server.start();
-        calls =
-                new KubernetesCalls(
-                        new KubernetesAccess(
-                                URI.create("http://127.0.0.1:" + server.getAddress().getPort()),
-                                Optional.of(Files.writeString(folder.resolve("token"), "first\n")),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty()));
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::answer);
+    server.start();
+    calls =
+        new KubernetesCalls(
+            new KubernetesAccess(
+                URI.create("http://127.0.0.1:" + server.getAddress().getPort()),
+                Optional.of(Files.writeString(folder.resolve("token"), "first\n")),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 307, 401, 429, 503})
+  void a_patch_is_sent_once(int status) throws Exception {
+    assertThat(calls.patch("/" + status, JsonNodeFactory.instance.arrayNode()).reason())
+        .isEqualTo(status + " text");
+    assertThat(received)
+        .containsExactly("PATCH application/json-patch+json; charset=utf-8 Bearer first []");
+  }
+
+  @Test
+  void a_dropped_connection_is_reported_and_the_next_call_has_the_new_token() throws Exception {
+    assertThatThrownBy(() -> calls.get("/0")).isInstanceOf(IOException.class);
+    Files.writeString(folder.resolve("token"), "second");
+
+    assertThat(calls.get("/200").succeeded()).isTrue();
+    assertThat(received).containsExactly("GET null Bearer first ", "GET null Bearer second ");
+  }
+
+  /** The path is the status to answer with; 0 closes the connection. */
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      received.add(
+          String.join(
+              " ",
+              exchange.getRequestMethod(),
+              exchange.getRequestHeaders().getFirst("Content-Type"),
+              exchange.getRequestHeaders().getFirst("Authorization"),
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
+      int status = Integer.parseInt(exchange.getRequestURI().getPath().substring(1));
+      if (status > 0) {
+        exchange.getResponseHeaders().add("Location", "/200");
+        exchange.sendResponseHeaders(status, 0);
+        exchange.getResponseBody().write("{\"message\":\"text\"}".getBytes(StandardCharsets.UTF_8));
+      }
     }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {200, 307, 401, 429, 503})
-    void a_patch_is_sent_once(int status) throws Exception {
-        assertThat(calls.patch("/" + status, JsonNodeFactory.instance.arrayNode()).reason())
-                .isEqualTo(status + " text");
-        assertThat(received)
-                .containsExactly(
-                        "PATCH application/json-patch+json; charset=utf-8 Bearer first []");
-    }
-
-    @Test
-    void a_dropped_connection_is_reported_and_the_next_call_has_the_new_token() throws Exception {
-        assertThatThrownBy(() -> calls.get("/0")).isInstanceOf(IOException.class);
-        Files.writeString(folder.resolve("token"), "second");
-
-        assertThat(calls.get("/200").succeeded()).isTrue();
-        assertThat(received).containsExactly("GET null Bearer first ", "GET null Bearer second ");
-    }
-
-    /** The path is the status to answer with; 0 closes the connection. */
-    private void answer(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            received.add(
-                    String.join(
-                            " ",
-                            exchange.getRequestMethod(),
-                            exchange.getRequestHeaders().getFirst("Content-Type"),
-                            exchange.getRequestHeaders().getFirst("Authorization"),
-                            new String(
-                                    exchange.getRequestBody().readAllBytes(),
-                                    StandardCharsets.UTF_8)));
-            int status = Integer.parseInt(exchange.getRequestURI().getPath().substring(1));
-            if (status > 0) {
-                exchange.getResponseHeaders().add("Location", "/200");
-                exchange.sendResponseHeaders(status, 0);
-                exchange.getResponseBody()
-                        .write("{\"message\":\"text\"}".getBytes(StandardCharsets.UTF_8));
-            }
-        }
-    }
+  }
 }

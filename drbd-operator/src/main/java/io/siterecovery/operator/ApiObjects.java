@@ -18,89 +18,84 @@ import java.util.Optional;
 /** Reads from the API server itself. A stale cache could give one volume two ports. */
 record ApiObjects(KubernetesClient client, String namespace) implements ClusterObjects {
 
-    @Override
-    public Optional<PersistentVolumeClaim> claim(String name) {
-        return Optional.ofNullable(
-                client.persistentVolumeClaims().inNamespace(namespace).withName(name).get());
-    }
+  @Override
+  public Optional<PersistentVolumeClaim> claim(String name) {
+    return Optional.ofNullable(
+        client.persistentVolumeClaims().inNamespace(namespace).withName(name).get());
+  }
 
-    @Override
-    public Optional<Pod> pod(String name) {
-        return Optional.ofNullable(client.pods().inNamespace(namespace).withName(name).get());
-    }
+  @Override
+  public Optional<Pod> pod(String name) {
+    return Optional.ofNullable(client.pods().inNamespace(namespace).withName(name).get());
+  }
 
-    @Override
-    public Optional<Node> node(String name) {
-        return Optional.ofNullable(client.nodes().withName(name).get());
-    }
+  @Override
+  public Optional<Node> node(String name) {
+    return Optional.ofNullable(client.nodes().withName(name).get());
+  }
 
-    @Override
-    public List<Node> nodes() {
-        return client.nodes().list().getItems();
-    }
+  @Override
+  public List<Node> nodes() {
+    return client.nodes().list().getItems();
+  }
 
-    @Override
-    public Optional<PodDisruptionBudget> budget(String name) {
-        return Optional.ofNullable(
-                client.policy()
-                        .v1()
-                        .podDisruptionBudget()
-                        .inNamespace(namespace)
-                        .withName(name)
-                        .get());
-    }
+  @Override
+  public Optional<PodDisruptionBudget> budget(String name) {
+    return Optional.ofNullable(
+        client.policy().v1().podDisruptionBudget().inNamespace(namespace).withName(name).get());
+  }
 
-    @Override
-    public Optional<PersistentVolume> volume(String name) {
-        return Optional.ofNullable(client.persistentVolumes().withName(name).get());
-    }
+  @Override
+  public Optional<PersistentVolume> volume(String name) {
+    return Optional.ofNullable(client.persistentVolumes().withName(name).get());
+  }
 
-    @Override
-    public Optional<StorageClass> storageClass(String name) {
-        return Optional.ofNullable(client.storage().v1().storageClasses().withName(name).get());
-    }
+  @Override
+  public Optional<StorageClass> storageClass(String name) {
+    return Optional.ofNullable(client.storage().v1().storageClasses().withName(name).get());
+  }
 
-    @Override
-    public Optional<PersistentVolume> frontend(String resource) {
-        return client
-                .persistentVolumes()
-                .withLabel(Placement.RESOURCE, resource)
-                .list()
-                .getItems()
-                .stream()
-                .findFirst();
-    }
+  @Override
+  public Optional<PersistentVolume> frontend(String resource) {
+    return client
+        .persistentVolumes()
+        .withLabel(Placement.RESOURCE, resource)
+        .list()
+        .getItems()
+        .stream()
+        .findFirst();
+  }
 
-    @Override
-    public List<Placement> placements() {
-        return client.persistentVolumes().withLabel(Placement.RESOURCE).list().getItems().stream()
-                .map(Placement::of)
-                .toList();
-    }
+  @Override
+  public List<Placement> placements() {
+    return client.persistentVolumes().withLabel(Placement.RESOURCE).list().getItems().stream()
+        .map(Placement::of)
+        .toList();
+  }
 
-    @Override
-    public List<Pod> vmPods() {
-        return client.pods()
-                .inNamespace(namespace)
-                .withLabel("kubevirt.io", "virt-launcher")
-                .list()
-                .getItems();
-    }
+  @Override
+  public List<Pod> vmPods() {
+    return client
+        .pods()
+        .inNamespace(namespace)
+        .withLabel("kubevirt.io", "virt-launcher")
+        .list()
+        .getItems();
+  }
 
-    @Override
-    public Optional<String> provisioningFailure(PersistentVolumeClaim claim) {
-        return client
-                .v1()
-                .events()
-                .inNamespace(namespace)
-                .withField("involvedObject.uid", claim.getMetadata().getUid())
-                .withField("reason", "ProvisioningFailed")
-                .list()
-                .getItems()
-                .stream()
-                .max(
-                        Comparator.comparing(
-                                event -> Objects.requireNonNullElse(event.getLastTimestamp(), "")))
-                .map(Event::getMessage);
-    }
+  @Override
+  public Optional<String> provisioningFailure(PersistentVolumeClaim claim) {
+    return client
+        .v1()
+        .events()
+        .inNamespace(namespace)
+        .withField("involvedObject.uid", claim.getMetadata().getUid())
+        .withField("reason", "ProvisioningFailed")
+        .list()
+        .getItems()
+        .stream()
+        .max(
+            Comparator.comparing(event -> Objects.requireNonNullElse(event.getLastTimestamp(), "")))
+        .map(Event::getMessage);
+  }
 }

@@ -11,62 +11,59 @@ import java.util.stream.Collectors;
 /** Runs commands on the node, and words their failures for a status. */
 record Shell(NodeCommands node) {
 
-    /** A command failed. The message never has its arguments, which may include the secret. */
-    static final class Failure extends RuntimeException {
-        private final String text;
+  /** A command failed. The message never has its arguments, which may include the secret. */
+  static final class Failure extends RuntimeException {
+    private final String text;
 
-        Failure(String text) {
-            super(text);
-            this.text = text;
-        }
-
-        String text() {
-            return text;
-        }
+    Failure(String text) {
+      super(text);
+      this.text = text;
     }
 
-    /** The kernel's resources, by name. */
-    Map<String, Replica> replicas() {
-        String purpose = "read DRBD's state; check that the node has loaded the DRBD 9 module";
-        return Replica.parse(output(purpose, Replica.DUMP) + "\n")
-                .orElseThrow(
-                        () ->
-                                new Failure(
-                                        "cannot read DRBD's state: the output of drbdsetup events2"
-                                                + " is incomplete"));
+    String text() {
+      return text;
     }
+  }
 
-    void perform(NodeStep.Run step) {
-        step.commands().forEach(command -> output(step.purpose(), command));
-    }
+  /** The kernel's resources, by name. */
+  Map<String, Replica> replicas() {
+    String purpose = "read DRBD's state; check that the node has loaded the DRBD 9 module";
+    return Replica.parse(output(purpose, Replica.DUMP) + "\n")
+        .orElseThrow(
+            () ->
+                new Failure(
+                    "cannot read DRBD's state: the output of drbdsetup events2"
+                        + " is incomplete"));
+  }
 
-    /** The output of a command that has to succeed. */
-    String output(String purpose, List<String> command) {
-        Result result = run(purpose, command);
-        if (result.exitCode() != 0) {
-            throw failure(purpose, command, result);
-        }
-        return result.output().strip();
-    }
+  void perform(NodeStep.Run step) {
+    step.commands().forEach(command -> output(step.purpose(), command));
+  }
 
-    Result run(String purpose, List<String> command) {
-        try {
-            return node.run(command);
-        } catch (IOException e) {
-            throw new Failure("cannot %s: %s".formatted(purpose, e.getMessage()));
-        }
+  /** The output of a command that has to succeed. */
+  String output(String purpose, List<String> command) {
+    Result result = run(purpose, command);
+    if (result.exitCode() != 0) {
+      throw failure(purpose, command, result);
     }
+    return result.output().strip();
+  }
 
-    static Failure failure(String purpose, List<String> command, Result result) {
-        return new Failure(
-                "cannot %s: %s exited with %d: %s"
-                        .formatted(
-                                purpose,
-                                command.getFirst(),
-                                result.exitCode(),
-                                result.errors()
-                                        .lines()
-                                        .map(String::strip)
-                                        .collect(Collectors.joining(" "))));
+  Result run(String purpose, List<String> command) {
+    try {
+      return node.run(command);
+    } catch (IOException e) {
+      throw new Failure("cannot %s: %s".formatted(purpose, e.getMessage()));
     }
+  }
+
+  static Failure failure(String purpose, List<String> command, Result result) {
+    return new Failure(
+        "cannot %s: %s exited with %d: %s"
+            .formatted(
+                purpose,
+                command.getFirst(),
+                result.exitCode(),
+                result.errors().lines().map(String::strip).collect(Collectors.joining(" "))));
+  }
 }

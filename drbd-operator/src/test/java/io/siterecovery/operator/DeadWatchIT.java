@@ -21,56 +21,58 @@ import org.junit.jupiter.api.Test;
 
 /** An API server that loses power closes no connection. */
 class DeadWatchIT {
-    private static final String WEBSOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+  private static final String WEBSOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-    @Test
-    void a_watch_whose_server_stops_responding_is_opened_again() throws Exception {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            server.setSoTimeout(30_000);
-            Config config =
-                    new ConfigBuilder(Config.empty())
-                            .withMasterUrl("http://127.0.0.1:" + server.getLocalPort())
-                            .build();
-            try (KubernetesClient client = OperatorMain.client(config, Duration.ofMillis(200));
-                    var informer = client.persistentVolumes().runnableInformer(0)) {
-                var _ = informer.start();
-                try (Socket dead = acceptWatch(server);
-                        Socket next = acceptWatch(server)) {
-                    assertThat(next).isNotSameAs(dead);
-                }
-            }
+  @Test
+  void a_watch_whose_server_stops_responding_is_opened_again() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      server.setSoTimeout(30_000);
+      Config config =
+          new ConfigBuilder(Config.empty())
+              .withMasterUrl("http://127.0.0.1:" + server.getLocalPort())
+              .build();
+      try (KubernetesClient client = OperatorMain.client(config, Duration.ofMillis(200));
+          var informer = client.persistentVolumes().runnableInformer(0)) {
+        var _ = informer.start();
+        try (Socket dead = acceptWatch(server);
+            Socket next = acceptWatch(server)) {
+          assertThat(next).isNotSameAs(dead);
         }
+      }
     }
+  }
 
-    /** Answers lists until a watch arrives, which it accepts and then ignores. */
-    private static Socket acceptWatch(ServerSocket server)
-            throws IOException, GeneralSecurityException {
-        while (true) {
-            Socket socket = server.accept();
-            List<String> keys =
-                    new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
-                            .lines()
-                            .takeWhile(line -> !line.isEmpty())
-                            .filter(line -> line.startsWith("Sec-WebSocket-Key: "))
-                            .map(line -> line.substring(line.indexOf(' ') + 1))
-                            .toList();
-            if (!keys.isEmpty()) {
-                byte[] digest =
-                        MessageDigest.getInstance("SHA-1")
-                                .digest((keys.getFirst() + WEBSOCKET_GUID).getBytes(UTF_8));
-                socket.getOutputStream()
-                        .write(
-                                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %s\r\n\r\n"
-                                        .formatted(Base64.getEncoder().encodeToString(digest))
-                                        .getBytes(UTF_8));
-                return socket;
-            }
-            try (socket) {
-                socket.getOutputStream()
-                        .write(
-                                "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}"
-                                        .getBytes(UTF_8));
-            }
-        }
+  /** Answers lists until a watch arrives, which it accepts and then ignores. */
+  private static Socket acceptWatch(ServerSocket server)
+      throws IOException, GeneralSecurityException {
+    while (true) {
+      Socket socket = server.accept();
+      List<String> keys =
+          new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
+              .lines()
+              .takeWhile(line -> !line.isEmpty())
+              .filter(line -> line.startsWith("Sec-WebSocket-Key: "))
+              .map(line -> line.substring(line.indexOf(' ') + 1))
+              .toList();
+      if (!keys.isEmpty()) {
+        byte[] digest =
+            MessageDigest.getInstance("SHA-1")
+                .digest((keys.getFirst() + WEBSOCKET_GUID).getBytes(UTF_8));
+        socket
+            .getOutputStream()
+            .write(
+                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %s\r\n\r\n"
+                    .formatted(Base64.getEncoder().encodeToString(digest))
+                    .getBytes(UTF_8));
+        return socket;
+      }
+      try (socket) {
+        socket
+            .getOutputStream()
+            .write(
+                "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}"
+                    .getBytes(UTF_8));
+      }
     }
+  }
 }

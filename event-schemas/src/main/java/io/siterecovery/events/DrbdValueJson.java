@@ -25,65 +25,65 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("rawtypes")
 final class DrbdValueJson {
 
-    static final class Writer extends JsonSerializer<Word> {
-        @Override
-        public void serialize(Word word, JsonGenerator out, SerializerProvider provider)
-                throws IOException {
-            out.writeString(word.raw());
-        }
+  static final class Writer extends JsonSerializer<Word> {
+    @Override
+    public void serialize(Word word, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      out.writeString(word.raw());
+    }
+  }
+
+  static final class Reader extends JsonDeserializer<Word> implements ContextualDeserializer {
+    private final @Nullable Class<?> vocabulary;
+
+    Reader() {
+      this(null);
     }
 
-    static final class Reader extends JsonDeserializer<Word> implements ContextualDeserializer {
-        private final @Nullable Class<?> vocabulary;
-
-        Reader() {
-            this(null);
-        }
-
-        private Reader(@Nullable Class<?> vocabulary) {
-            this.vocabulary = vocabulary;
-        }
-
-        @Override
-        public JsonDeserializer<?> createContextual(
-                DeserializationContext context, @Nullable BeanProperty property) {
-            JavaType word = context.getContextualType();
-            return new Reader(word.containedTypeOrUnknown(0).getRawClass());
-        }
-
-        @Override
-        public Word deserialize(JsonParser in, DeserializationContext context) throws IOException {
-            if (vocabulary == null || !in.hasToken(JsonToken.VALUE_STRING)) {
-                return (Word) context.handleUnexpectedToken(Word.class, in);
-            }
-            return parse(vocabulary, in.getText());
-        }
-
-        private static Word<?> parse(Class<?> vocabulary, String raw) {
-            if (vocabulary == Role.class) {
-                return Word.parse(Role.class, raw);
-            }
-            if (vocabulary == DiskState.class) {
-                return Word.parse(DiskState.class, raw);
-            }
-            if (vocabulary == ConnectionState.class) {
-                return Word.parse(ConnectionState.class, raw);
-            }
-            if (vocabulary == ReplicationState.class) {
-                return Word.parse(ReplicationState.class, raw);
-            }
-            if (vocabulary == DrbdAction.class) {
-                return Word.parse(DrbdAction.class, raw);
-            }
-            if (vocabulary == ActionOutcome.class) {
-                return Word.parse(ActionOutcome.class, raw);
-            }
-            if (vocabulary == ActionSupport.class) {
-                return Word.parse(ActionSupport.class, raw);
-            }
-            throw new IllegalArgumentException("unsupported DRBD value type: " + vocabulary);
-        }
+    private Reader(@Nullable Class<?> vocabulary) {
+      this.vocabulary = vocabulary;
     }
 
-    private DrbdValueJson() {}
+    @Override
+    public JsonDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty property) {
+      JavaType word = context.getContextualType();
+      return new Reader(word.containedTypeOrUnknown(0).getRawClass());
+    }
+
+    @Override
+    public Word deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      if (vocabulary == null || !in.hasToken(JsonToken.VALUE_STRING)) {
+        return (Word) context.handleUnexpectedToken(Word.class, in);
+      }
+      return parse(vocabulary, in.getText());
+    }
+
+    private static Word<?> parse(Class<?> vocabulary, String raw) {
+      if (vocabulary == Role.class) {
+        return Word.parse(Role.class, raw);
+      }
+      if (vocabulary == DiskState.class) {
+        return Word.parse(DiskState.class, raw);
+      }
+      if (vocabulary == ConnectionState.class) {
+        return Word.parse(ConnectionState.class, raw);
+      }
+      if (vocabulary == ReplicationState.class) {
+        return Word.parse(ReplicationState.class, raw);
+      }
+      if (vocabulary == DrbdAction.class) {
+        return Word.parse(DrbdAction.class, raw);
+      }
+      if (vocabulary == ActionOutcome.class) {
+        return Word.parse(ActionOutcome.class, raw);
+      }
+      if (vocabulary == ActionSupport.class) {
+        return Word.parse(ActionSupport.class, raw);
+      }
+      throw new IllegalArgumentException("unsupported DRBD value type: " + vocabulary);
+    }
+  }
+
+  private DrbdValueJson() {}
 }

@@ -14,28 +14,28 @@ import org.jspecify.annotations.Nullable;
  * @param term writer generation, in topics where one writer succeeds another; increases each time
  */
 public record EventHeaders(
-        String id,
-        EventType type,
-        String source,
-        String subject,
-        Instant time,
-        @Nullable String tenant,
-        @Nullable Long sequence,
-        @Nullable String correlationId,
-        @Nullable Long term) {
+    String id,
+    EventType type,
+    String source,
+    String subject,
+    Instant time,
+    @Nullable String tenant,
+    @Nullable Long sequence,
+    @Nullable String correlationId,
+    @Nullable Long term) {
 
-    /**
-     * Headers without a term: the topic has a single writer, or the order of writers is irrelevant.
-     */
-    public EventHeaders(
-            String id,
-            EventType type,
-            String source,
-            String subject,
-            Instant time,
-            @Nullable String tenant,
-            @Nullable Long sequence,
-            @Nullable String correlationId) {
-        this(id, type, source, subject, time, tenant, sequence, correlationId, null);
-    }
+  /**
+   * Headers without a term: the topic has a single writer, or the order of writers is irrelevant.
+   */
+  public EventHeaders(
+      String id,
+      EventType type,
+      String source,
+      String subject,
+      Instant time,
+      @Nullable String tenant,
+      @Nullable Long sequence,
+      @Nullable String correlationId) {
+    this(id, type, source, subject, time, tenant, sequence, correlationId, null);
+  }
 }

@@ -18,36 +18,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequiredComponents extends NopAnnotationIntrospector {
 
-    private static final long serialVersionUID = 1L;
+  private static final long serialVersionUID = 1L;
 
-    static boolean isRequired(RecordComponent component) {
-        return !component.getAnnotatedType().isAnnotationPresent(Nullable.class);
-    }
+  static boolean isRequired(RecordComponent component) {
+    return !component.getAnnotatedType().isAnnotationPresent(Nullable.class);
+  }
 
-    @Override
-    public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
-        return component(member).map(RequiredComponents::isRequired).orElse(null);
-    }
+  @Override
+  public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
+    return component(member).map(RequiredComponents::isRequired).orElse(null);
+  }
 
-    @Override
-    public JsonSetter.Value findSetterInfo(Annotated annotated) {
-        Nulls nulls =
-                component(annotated).filter(RequiredComponents::isRequired).isPresent()
-                        ? Nulls.FAIL
-                        : Nulls.DEFAULT;
-        return JsonSetter.Value.construct(nulls, Nulls.FAIL);
-    }
+  @Override
+  public JsonSetter.Value findSetterInfo(Annotated annotated) {
+    Nulls nulls =
+        component(annotated).filter(RequiredComponents::isRequired).isPresent()
+            ? Nulls.FAIL
+            : Nulls.DEFAULT;
+    return JsonSetter.Value.construct(nulls, Nulls.FAIL);
+  }
 
-    private static Optional<RecordComponent> component(Annotated annotated) {
-        if (!(annotated instanceof AnnotatedMember member)
-                || !member.getDeclaringClass().isRecord()) {
-            return Optional.empty();
-        }
-        RecordComponent[] components = member.getDeclaringClass().getRecordComponents();
-        return member instanceof AnnotatedParameter parameter
-                ? Optional.of(components[parameter.getIndex()])
-                : Arrays.stream(components)
-                        .filter(component -> component.getName().equals(member.getName()))
-                        .findFirst();
+  private static Optional<RecordComponent> component(Annotated annotated) {
+    if (!(annotated instanceof AnnotatedMember member) || !member.getDeclaringClass().isRecord()) {
+      return Optional.empty();
     }
+    RecordComponent[] components = member.getDeclaringClass().getRecordComponents();
+    return member instanceof AnnotatedParameter parameter
+        ? Optional.of(components[parameter.getIndex()])
+        : Arrays.stream(components)
+            .filter(component -> component.getName().equals(member.getName()))
+            .findFirst();
+  }
 }

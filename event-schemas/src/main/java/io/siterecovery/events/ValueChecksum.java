@@ -10,19 +10,19 @@ import java.util.zip.Checksum;
  */
 public final class ValueChecksum {
 
-    /** The checksum of a record that has no value, or whose value is not known. */
-    public static final long NONE = 0;
+  /** The checksum of a record that has no value, or whose value is not known. */
+  public static final long NONE = 0;
 
-    /** Never {@link #NONE}. */
-    public static long of(byte[] value) {
-        long sum = sum(new CRC32(), value) << 32 | sum(new CRC32C(), value);
-        return sum == NONE ? 1 : sum;
-    }
+  /** Never {@link #NONE}. */
+  public static long of(byte[] value) {
+    long sum = sum(new CRC32(), value) << 32 | sum(new CRC32C(), value);
+    return sum == NONE ? 1 : sum;
+  }
 
-    private static long sum(Checksum checksum, byte[] value) {
-        checksum.update(value);
-        return checksum.getValue();
-    }
+  private static long sum(Checksum checksum, byte[] value) {
+    checksum.update(value);
+    return checksum.getValue();
+  }
 
-    private ValueChecksum() {}
+  private ValueChecksum() {}
 }

@@ -12,36 +12,36 @@ import java.util.Queue;
  */
 final class BackgroundExecutor implements TenantExecutor {
 
-    private final TenantExecutor foreground;
+  private final TenantExecutor foreground;
 
-    /** The first task has been submitted or is running. */
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+  /** The first task has been submitted or is running. */
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
 
-    BackgroundExecutor(TenantExecutor foreground) {
-        this.foreground = foreground;
+  BackgroundExecutor(TenantExecutor foreground) {
+    this.foreground = foreground;
+  }
+
+  @Override
+  public void execute(Runnable work) {
+    tasks.add(work);
+    if (tasks.size() == 1) {
+      foreground.execute(this::runFirst);
     }
+  }
 
-    @Override
-    public void execute(Runnable work) {
-        tasks.add(work);
-        if (tasks.size() == 1) {
-            foreground.execute(this::runFirst);
-        }
+  private void runFirst() {
+    try {
+      tasks.element().run();
+    } finally {
+      tasks.remove();
+      if (!tasks.isEmpty()) {
+        foreground.execute(this::runFirst);
+      }
     }
+  }
 
-    private void runFirst() {
-        try {
-            tasks.element().run();
-        } finally {
-            tasks.remove();
-            if (!tasks.isEmpty()) {
-                foreground.execute(this::runFirst);
-            }
-        }
-    }
-
-    @Override
-    public Timer after(Duration delay, Runnable work) {
-        return foreground.after(delay, work);
-    }
+  @Override
+  public Timer after(Duration delay, Runnable work) {
+    return foreground.after(delay, work);
+  }
 }

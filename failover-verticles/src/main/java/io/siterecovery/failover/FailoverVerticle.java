@@ -20,70 +20,71 @@ import java.util.random.RandomGenerator;
 /** Runs one deployment on its own virtual-thread context. */
 final class FailoverVerticle extends VerticleBase {
 
-    /** Counting reads every VM, so it is not done for each change. */
-    private static final Duration COUNT_INTERVAL = Duration.ofSeconds(15);
+  /** Counting reads every VM, so it is not done for each change. */
+  private static final Duration COUNT_INTERVAL = Duration.ofSeconds(15);
 
-    private final TenantContext tenant;
-    private final InstanceMetrics instanceMetrics;
-    private volatile boolean ready;
-    private List<Subscription> subscriptions = List.of();
-    private Optional<TenantWork> work = Optional.empty();
-    private Optional<TenantMetrics> metrics = Optional.empty();
+  private final TenantContext tenant;
+  private final InstanceMetrics instanceMetrics;
+  private volatile boolean ready;
+  private List<Subscription> subscriptions = List.of();
+  private Optional<TenantWork> work = Optional.empty();
+  private Optional<TenantMetrics> metrics = Optional.empty();
 
-    FailoverVerticle(TenantContext tenant, InstanceMetrics instanceMetrics) {
-        this.tenant = tenant;
-        this.instanceMetrics = instanceMetrics;
-    }
+  FailoverVerticle(TenantContext tenant, InstanceMetrics instanceMetrics) {
+    this.tenant = tenant;
+    this.instanceMetrics = instanceMetrics;
+  }
 
-    boolean isReady() {
-        return ready;
-    }
+  boolean isReady() {
+    return ready;
+  }
 
-    @Override
-    public Future<?> start() {
-        Tenant is = tenant.tenant();
-        Meters meters = Meters.of(tenant);
-        TenantWork starting =
-                new TenantWork(
-                        Ports.of(tenant, meters::count),
-                        new VertxTenantExecutor(vertx, context),
-                        new Decisions.Core(),
-                        RandomGenerator.getDefault());
-        starting.onStatus(new StatusMetrics(is, meters)::update);
-        TenantMetrics counts = new TenantMetrics(is, tenant.clock(), meters, instanceMetrics);
-        Subscription facts =
-                tenant.reader()
-                        .subscribe(
-                                Topics.clusters(is.name()),
-                                is.name(),
-                                event -> {
-                                    starting.fact(event);
-                                    counts.fact(event);
-                                });
-        Subscription drbd =
-                tenant.reader().subscribe(Topics.drbd(is.name()), is.name(), starting::drbd);
-        subscriptions = List.of(facts, drbd);
-        work = Optional.of(starting);
-        metrics = Optional.of(counts);
-        return Future.join(facts.caughtUp(), drbd.caughtUp())
-                .onSuccess(
-                        _ -> {
-                            starting.start();
-                            // Vert.x cancels the timer when the verticle is undeployed.
-                            vertx.setPeriodic(
-                                    COUNT_INTERVAL.toMillis(),
-                                    _ -> starting.unprotectedVms().ifPresent(counts::unprotected));
-                            ready = true;
-                        });
-    }
+  @Override
+  public Future<?> start() {
+    Tenant is = tenant.tenant();
+    Meters meters = Meters.of(tenant);
+    TenantWork starting =
+        new TenantWork(
+            Ports.of(tenant, meters::count),
+            new VertxTenantExecutor(vertx, context),
+            new Decisions.Core(),
+            RandomGenerator.getDefault());
+    starting.onStatus(new StatusMetrics(is, meters)::update);
+    TenantMetrics counts = new TenantMetrics(is, tenant.clock(), meters, instanceMetrics);
+    Subscription facts =
+        tenant
+            .reader()
+            .subscribe(
+                Topics.clusters(is.name()),
+                is.name(),
+                event -> {
+                  starting.fact(event);
+                  counts.fact(event);
+                });
+    Subscription drbd =
+        tenant.reader().subscribe(Topics.drbd(is.name()), is.name(), starting::drbd);
+    subscriptions = List.of(facts, drbd);
+    work = Optional.of(starting);
+    metrics = Optional.of(counts);
+    return Future.join(facts.caughtUp(), drbd.caughtUp())
+        .onSuccess(
+            _ -> {
+              starting.start();
+              // Vert.x cancels the timer when the verticle is undeployed.
+              vertx.setPeriodic(
+                  COUNT_INTERVAL.toMillis(),
+                  _ -> starting.unprotectedVms().ifPresent(counts::unprotected));
+              ready = true;
+            });
+  }
 
-    @Override
-    public Future<?> stop() {
-        ready = false;
+  @Override
+  public Future<?> stop() {
+    ready = false;
 
-        subscriptions.forEach(Subscription::close);
-        work.ifPresent(TenantWork::close);
-        metrics.ifPresent(TenantMetrics::close);
-        return Future.succeededFuture();
-    }
+    subscriptions.forEach(Subscription::close);
+    work.ifPresent(TenantWork::close);
+    metrics.ifPresent(TenantMetrics::close);
+    return Future.succeededFuture();
+  }
 }

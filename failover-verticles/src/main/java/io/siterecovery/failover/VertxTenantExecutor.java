@@ -8,26 +8,26 @@ import java.time.Duration;
 
 /** Runs tasks on the virtual-thread context of a verticle. */
 public record VertxTenantExecutor(Vertx vertx, Context context, TimeSlice slice)
-        implements TenantExecutor {
+    implements TenantExecutor {
 
-    public VertxTenantExecutor(Vertx vertx, Context context) {
-        this(vertx, context, new TimeSlice());
-    }
+  public VertxTenantExecutor(Vertx vertx, Context context) {
+    this(vertx, context, new TimeSlice());
+  }
 
-    /** Vert.x runs all queued tasks of a context sequentially on one thread. */
-    @Override
-    public void execute(Runnable work) {
-        context.runOnContext(_ -> slice.run(work));
-    }
+  /** Vert.x runs all queued tasks of a context sequentially on one thread. */
+  @Override
+  public void execute(Runnable work) {
+    context.runOnContext(_ -> slice.run(work));
+  }
 
-    @Override
-    public TenantExecutor background() {
-        return new BackgroundExecutor(this);
-    }
+  @Override
+  public TenantExecutor background() {
+    return new BackgroundExecutor(this);
+  }
 
-    @Override
-    public Timer after(Duration delay, Runnable work) {
-        long id = vertx.setTimer(Math.max(1, delay.toMillis()), _ -> work.run());
-        return () -> vertx.cancelTimer(id);
-    }
+  @Override
+  public Timer after(Duration delay, Runnable work) {
+    long id = vertx.setTimer(Math.max(1, delay.toMillis()), _ -> work.run());
+    return () -> vertx.cancelTimer(id);
+  }
 }

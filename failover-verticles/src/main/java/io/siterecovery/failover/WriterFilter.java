@@ -9,16 +9,16 @@ import io.siterecovery.platform.ReceivedEvent;
  * site.
  */
 final class WriterFilter {
-    private final String ownPrefix;
-    private boolean ownFactSeen;
+  private final String ownPrefix;
+  private boolean ownFactSeen;
 
-    WriterFilter(String instanceId) {
-        this.ownPrefix = instanceId + "-";
-    }
+  WriterFilter(String instanceId) {
+    this.ownPrefix = instanceId + "-";
+  }
 
-    boolean accepts(ReceivedEvent event) {
-        boolean own = event.headers().getOrDefault("ce_id", "").startsWith(ownPrefix);
-        ownFactSeen |= own;
-        return own || !ownFactSeen;
-    }
+  boolean accepts(ReceivedEvent event) {
+    boolean own = event.headers().getOrDefault("ce_id", "").startsWith(ownPrefix);
+    ownFactSeen |= own;
+    return own || !ownFactSeen;
+  }
 }

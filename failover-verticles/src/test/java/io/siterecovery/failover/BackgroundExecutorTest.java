@@ -11,38 +11,38 @@ import org.junit.jupiter.api.Test;
 
 class BackgroundExecutorTest {
 
-    private final ManualTime foreground = new ManualTime(Instant.EPOCH);
-    private final BackgroundExecutor background = new BackgroundExecutor(foreground);
-    private final List<String> ran = new ArrayList<>();
+  private final ManualTime foreground = new ManualTime(Instant.EPOCH);
+  private final BackgroundExecutor background = new BackgroundExecutor(foreground);
+  private final List<String> ran = new ArrayList<>();
 
-    @Test
-    void a_foreground_task_waits_for_at_most_one_background_task() {
-        background.execute(
-                () -> {
-                    ran.add("status 1");
-                    foreground.execute(() -> ran.add("heartbeat 2"));
-                    background.execute(() -> ran.add("status 3"));
-                });
-        background.execute(() -> ran.add("status 2"));
-        foreground.execute(() -> ran.add("heartbeat 1"));
+  @Test
+  void a_foreground_task_waits_for_at_most_one_background_task() {
+    background.execute(
+        () -> {
+          ran.add("status 1");
+          foreground.execute(() -> ran.add("heartbeat 2"));
+          background.execute(() -> ran.add("status 3"));
+        });
+    background.execute(() -> ran.add("status 2"));
+    foreground.execute(() -> ran.add("heartbeat 1"));
 
-        foreground.pass(Duration.ZERO);
+    foreground.pass(Duration.ZERO);
 
-        assertThat(ran)
-                .containsExactly("status 1", "heartbeat 1", "heartbeat 2", "status 2", "status 3");
-    }
+    assertThat(ran)
+        .containsExactly("status 1", "heartbeat 1", "heartbeat 2", "status 2", "status 3");
+  }
 
-    @Test
-    void a_task_that_fails_does_not_stop_later_ones() {
-        background.execute(
-                () -> {
-                    throw new IllegalStateException();
-                });
-        background.execute(() -> ran.add("later"));
+  @Test
+  void a_task_that_fails_does_not_stop_later_ones() {
+    background.execute(
+        () -> {
+          throw new IllegalStateException();
+        });
+    background.execute(() -> ran.add("later"));
 
-        assertThatIllegalStateException().isThrownBy(() -> foreground.pass(Duration.ZERO));
-        foreground.pass(Duration.ZERO);
+    assertThatIllegalStateException().isThrownBy(() -> foreground.pass(Duration.ZERO));
+    foreground.pass(Duration.ZERO);
 
-        assertThat(ran).containsExactly("later");
-    }
+    assertThat(ran).containsExactly("later");
+  }
 }

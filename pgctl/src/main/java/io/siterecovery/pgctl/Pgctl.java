@@ -52,161 +52,154 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code bin/pgctl}: the command-line client of Site Recovery. */
 @Command(
-        name = "pgctl",
-        description = {
-            "Protect groups of VMs and fail them over between two clusters.",
-            "In an emergency, start with: pgctl status"
-        },
-        version = Pgctl.VERSION,
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        resourceBundle = "io.siterecovery.pgctl.help",
-        scope = ScopeType.INHERIT)
+    name = "pgctl",
+    description = {
+      "Protect groups of VMs and fail them over between two clusters.",
+      "In an emergency, start with: pgctl status"
+    },
+    version = Pgctl.VERSION,
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    resourceBundle = "io.siterecovery.pgctl.help",
+    scope = ScopeType.INHERIT)
 public final class Pgctl implements Callable<Integer> {
 
-    static final String VERSION = "pgctl " + Release.VERSION;
+  static final String VERSION = "pgctl " + Release.VERSION;
 
-    /** The commands in help page order. Each is created on demand to keep startup fast. */
-    private static final Map<String, Supplier<Callable<Integer>>> COMMANDS = commands();
+  /** The commands in help page order. Each is created on demand to keep startup fast. */
+  private static final Map<String, Supplier<Callable<Integer>>> COMMANDS = commands();
 
-    private Pgctl() {}
+  private Pgctl() {}
 
-    private static Map<String, Supplier<Callable<Integer>>> commands() {
-        Map<String, Supplier<Callable<Integer>>> all = new LinkedHashMap<>();
-        all.put("status", ShowStatusCommand::new);
-        all.put("failover", FailoverCommand::new);
-        all.put("failback", FailbackCommand::new);
-        all.put("plan", PlanCommand::new);
-        all.put("force-start", ForceStartCommand::new);
-        all.put("unfreeze", UnfreezeCommand::new);
-        all.put("reprotect", ReprotectCommand::new);
-        all.put("watch", WatchCommand::new);
-        all.put("cancel", CancelCommand::new);
-        all.put("explain", ExplainCommand::new);
-        all.put("get", GetCommand::new);
-        all.put("list", GetCommand.Listing::new);
-        all.put("describe", DescribeCommand::new);
-        all.put("validate", ValidateCommand::new);
-        all.put("create", CreateCommand::new);
-        all.put("add", AddCommand::new);
-        all.put("remove", RemoveCommand::new);
-        all.put("delete", DeleteCommand::new);
-        all.put("sync", SyncCommand::new);
-        all.put("init", InitCommand::new);
-        all.put("config", ConfigCommand::new);
-        all.put("deployment", DeploymentCommand::new);
-        all.put("kubeconfig", KubeconfigCommand::new);
-        all.put("completion", CompletionCommand::new);
-        all.put("test", TestCommand::new);
-        all.put("test-report", TestReportCommand::new);
-        all.put("protect", ProtectCommand::new);
-        all.put("version", VersionCommand::new);
-        return all;
+  private static Map<String, Supplier<Callable<Integer>>> commands() {
+    Map<String, Supplier<Callable<Integer>>> all = new LinkedHashMap<>();
+    all.put("status", ShowStatusCommand::new);
+    all.put("failover", FailoverCommand::new);
+    all.put("failback", FailbackCommand::new);
+    all.put("plan", PlanCommand::new);
+    all.put("force-start", ForceStartCommand::new);
+    all.put("unfreeze", UnfreezeCommand::new);
+    all.put("reprotect", ReprotectCommand::new);
+    all.put("watch", WatchCommand::new);
+    all.put("cancel", CancelCommand::new);
+    all.put("explain", ExplainCommand::new);
+    all.put("get", GetCommand::new);
+    all.put("list", GetCommand.Listing::new);
+    all.put("describe", DescribeCommand::new);
+    all.put("validate", ValidateCommand::new);
+    all.put("create", CreateCommand::new);
+    all.put("add", AddCommand::new);
+    all.put("remove", RemoveCommand::new);
+    all.put("delete", DeleteCommand::new);
+    all.put("sync", SyncCommand::new);
+    all.put("init", InitCommand::new);
+    all.put("config", ConfigCommand::new);
+    all.put("deployment", DeploymentCommand::new);
+    all.put("kubeconfig", KubeconfigCommand::new);
+    all.put("completion", CompletionCommand::new);
+    all.put("test", TestCommand::new);
+    all.put("test-report", TestReportCommand::new);
+    all.put("protect", ProtectCommand::new);
+    all.put("version", VersionCommand::new);
+    return all;
+  }
+
+  @Override
+  public Integer call() {
+    throw new UsageError("a command is required. In an emergency, start with: pgctl status");
+  }
+
+  /** Returns a parser that knows every command. */
+  static CommandLine parser() {
+    return parser(COMMANDS.keySet());
+  }
+
+  private static CommandLine parser(Set<String> commands) {
+    CommandLine parser = new CommandLine(new Pgctl());
+    commands.forEach(
+        name -> parser.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get()));
+    return withConverters(parser)
+        .setParameterExceptionHandler(Pgctl::misused)
+        .setExecutionExceptionHandler(
+            (e, at, _) ->
+                switch (e) {
+                  case Failure failure -> failed(at.getErr(), failure.sentence());
+                  case JsonPath.Unsupported path ->
+                      failed(at.getErr(), String.valueOf(path.getMessage()));
+                  case UsageError misuse ->
+                      misused(new ParameterException(at, misuse.getMessage()));
+                  default -> throw e;
+                });
+  }
+
+  static CommandLine withConverters(CommandLine parser) {
+    return parser
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .registerConverter(GroupKind.class, new GroupKind.Reader())
+        .registerConverter(OutputFormat.class, Pgctl::format)
+        .registerConverter(
+            DeploymentCommand.ClusterArgument.class, DeploymentCommand.ClusterArgument::read);
+  }
+
+  private static int failed(PrintWriter errors, String sentence) {
+    errors.println("pgctl: " + Printable.message(sentence));
+    errors.flush();
+    return ExitCodes.FAILED;
+  }
+
+  /** Prints the error and points to the help page. The full usage text would bury the error. */
+  private static int misused(ParameterException e, String... arguments) {
+    PrintWriter errors = e.getCommandLine().getErr();
+    errors.println("pgctl: " + Printable.message(sentence(e)));
+    if (e instanceof UnmatchedArgumentException unknown && !unknown.getSuggestions().isEmpty()) {
+      errors.println("Did you mean: " + String.join(" or ", unknown.getSuggestions()) + "?");
     }
+    errors.println(
+        "Run '" + e.getCommandLine().getCommandSpec().qualifiedName() + " --help' for usage.");
+    errors.flush();
+    return e.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
+  }
 
-    @Override
-    public Integer call() {
-        throw new UsageError("a command is required. In an emergency, start with: pgctl status");
+  private static String sentence(ParameterException e) {
+    if (!(e instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
+      return String.valueOf(e.getMessage());
     }
+    String first = Failure.quoted(unmatched.getUnmatched().getFirst());
+    CommandLine command = e.getCommandLine();
+    if (command.getSubcommands().isEmpty()) {
+      return "unexpected argument " + first;
+    }
+    return (command.getParent() == null ? "unknown command " : "unknown subcommand ") + first;
+  }
 
-    /** Returns a parser that knows every command. */
-    static CommandLine parser() {
-        return parser(COMMANDS.keySet());
+  private static OutputFormat format(String value) {
+    try {
+      return OutputFormat.read(value);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(
+          "expected json, yaml, wide, name or jsonpath=<template>, but got "
+              + Failure.quoted(value));
     }
+  }
 
-    private static CommandLine parser(Set<String> commands) {
-        CommandLine parser = new CommandLine(new Pgctl());
-        commands.forEach(
-                name ->
-                        parser.addSubcommand(
-                                name, Objects.requireNonNull(COMMANDS.get(name)).get()));
-        return withConverters(parser)
-                .setParameterExceptionHandler(Pgctl::misused)
-                .setExecutionExceptionHandler(
-                        (e, at, _) ->
-                                switch (e) {
-                                    case Failure failure -> failed(at.getErr(), failure.sentence());
-                                    case JsonPath.Unsupported path ->
-                                            failed(at.getErr(), String.valueOf(path.getMessage()));
-                                    case UsageError misuse ->
-                                            misused(
-                                                    new ParameterException(
-                                                            at, misuse.getMessage()));
-                                    default -> throw e;
-                                });
-    }
+  public static void main(String... arguments) {
+    System.exit(run(arguments));
+  }
 
-    static CommandLine withConverters(CommandLine parser) {
-        return parser.setCaseInsensitiveEnumValuesAllowed(true)
-                .registerConverter(GroupKind.class, new GroupKind.Reader())
-                .registerConverter(OutputFormat.class, Pgctl::format)
-                .registerConverter(
-                        DeploymentCommand.ClusterArgument.class,
-                        DeploymentCommand.ClusterArgument::read);
+  static int run(String... arguments) {
+    // fabric8 logs through SLF4J, which prints a warning if it has no provider.
+    System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+    System.setProperty("slf4j.internal.verbosity", "ERROR");
+    if (arguments.length > 0 && arguments[0].equals(Completion.COMMAND)) {
+      Completion.complete(Arrays.asList(arguments).subList(1, arguments.length));
+      return 0;
     }
-
-    private static int failed(PrintWriter errors, String sentence) {
-        errors.println("pgctl: " + Printable.message(sentence));
-        errors.flush();
-        return ExitCodes.FAILED;
+    String first = arguments.length > 0 ? arguments[0] : "";
+    if (first.equals("--version") || first.equals("-V")) {
+      Terminal.ofProcess().println(VERSION);
+      return 0;
     }
-
-    /** Prints the error and points to the help page. The full usage text would bury the error. */
-    private static int misused(ParameterException e, String... arguments) {
-        PrintWriter errors = e.getCommandLine().getErr();
-        errors.println("pgctl: " + Printable.message(sentence(e)));
-        if (e instanceof UnmatchedArgumentException unknown
-                && !unknown.getSuggestions().isEmpty()) {
-            errors.println("Did you mean: " + String.join(" or ", unknown.getSuggestions()) + "?");
-        }
-        errors.println(
-                "Run '"
-                        + e.getCommandLine().getCommandSpec().qualifiedName()
-                        + " --help' for usage.");
-        errors.flush();
-        return e.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
-    }
-
-    private static String sentence(ParameterException e) {
-        if (!(e instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
-            return String.valueOf(e.getMessage());
-        }
-        String first = Failure.quoted(unmatched.getUnmatched().getFirst());
-        CommandLine command = e.getCommandLine();
-        if (command.getSubcommands().isEmpty()) {
-            return "unexpected argument " + first;
-        }
-        return (command.getParent() == null ? "unknown command " : "unknown subcommand ") + first;
-    }
-
-    private static OutputFormat format(String value) {
-        try {
-            return OutputFormat.read(value);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(
-                    "expected json, yaml, wide, name or jsonpath=<template>, but got "
-                            + Failure.quoted(value));
-        }
-    }
-
-    public static void main(String... arguments) {
-        System.exit(run(arguments));
-    }
-
-    static int run(String... arguments) {
-        // fabric8 logs through SLF4J, which prints a warning if it has no provider.
-        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-        System.setProperty("slf4j.internal.verbosity", "ERROR");
-        if (arguments.length > 0 && arguments[0].equals(Completion.COMMAND)) {
-            Completion.complete(Arrays.asList(arguments).subList(1, arguments.length));
-            return 0;
-        }
-        String first = arguments.length > 0 ? arguments[0] : "";
-        if (first.equals("--version") || first.equals("-V")) {
-            Terminal.ofProcess().println(VERSION);
-            return 0;
-        }
-        return parser(COMMANDS.containsKey(first) ? Set.of(first) : COMMANDS.keySet())
-                .execute(arguments);
-    }
+    return parser(COMMANDS.containsKey(first) ? Set.of(first) : COMMANDS.keySet())
+        .execute(arguments);
+  }
 }

@@ -9,48 +9,48 @@ import org.jspecify.annotations.Nullable;
 /** Writes records to Kafka in the order of the calls. An outage of the brokers delays them. */
 public interface EventWriter {
 
-    /**
-     * Publishes a record.
-     *
-     * @param data null writes a tombstone, without the headers' type
-     * @return the offset once all replicas have the record. Fails if the brokers were unavailable
-     *     for longer than the delivery timeout; the record may then be in the topic or not
-     */
-    Future<Long> publish(String topic, String key, @Nullable Record data, EventHeaders headers);
+  /**
+   * Publishes a record.
+   *
+   * @param data null writes a tombstone, without the headers' type
+   * @return the offset once all replicas have the record. Fails if the brokers were unavailable for
+   *     longer than the delivery timeout; the record may then be in the topic or not
+   */
+  Future<Long> publish(String topic, String key, @Nullable Record data, EventHeaders headers);
 
-    /**
-     * Publishes a record whose data is already encoded.
-     *
-     * @param value as {@link io.siterecovery.events.EventCodec#encode} returned it
-     */
-    default Future<Long> publish(
-            String topic, String key, Record data, byte[] value, EventHeaders headers) {
-        return publish(topic, key, data, headers);
-    }
+  /**
+   * Publishes a record whose data is already encoded.
+   *
+   * @param value as {@link io.siterecovery.events.EventCodec#encode} returned it
+   */
+  default Future<Long> publish(
+      String topic, String key, Record data, byte[] value, EventHeaders headers) {
+    return publish(topic, key, data, headers);
+  }
 
-    /**
-     * Does nothing and returns false.
-     *
-     * @deprecated every record goes through Kafka; use {@link #publish}
-     */
-    @Deprecated
-    default boolean tell(String topic, String key, Record data, Instant at) {
-        return false;
-    }
+  /**
+   * Does nothing and returns false.
+   *
+   * @deprecated every record goes through Kafka; use {@link #publish}
+   */
+  @Deprecated
+  default boolean tell(String topic, String key, Record data, Instant at) {
+    return false;
+  }
 
-    /** Bytes written to a deployment's topics since the start; 0 if they are not counted. */
-    default long written(String deployment) {
-        return 0;
-    }
+  /** Bytes written to a deployment's topics since the start; 0 if they are not counted. */
+  default long written(String deployment) {
+    return 0;
+  }
 
-    /** Discards records that wait for a rate limit, because their tenant has stopped. */
-    default void drop() {}
+  /** Discards records that wait for a rate limit, because their tenant has stopped. */
+  default void drop() {}
 
-    /** The current or a very recent broker outage. Poll this: each call may trigger a probe. */
-    default Optional<KafkaOutage> outage() {
-        return Optional.empty();
-    }
+  /** The current or a very recent broker outage. Poll this: each call may trigger a probe. */
+  default Optional<KafkaOutage> outage() {
+    return Optional.empty();
+  }
 
-    /** The next record that is appended to the topic (partition 0) has at least this offset. */
-    Future<Long> endOffset(String topic);
+  /** The next record that is appended to the topic (partition 0) has at least this offset. */
+  Future<Long> endOffset(String topic);
 }

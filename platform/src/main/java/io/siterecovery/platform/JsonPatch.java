@@ -11,66 +11,65 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonPatch {
 
-    private final ArrayNode operations = KubernetesJson.mapper().createArrayNode();
-    private boolean guarded;
+  private final ArrayNode operations = KubernetesJson.mapper().createArrayNode();
+  private boolean guarded;
 
-    public static JsonPatch create() {
-        return new JsonPatch();
-    }
+  public static JsonPatch create() {
+    return new JsonPatch();
+  }
 
-    public JsonPatch test(String path, @Nullable Object value) {
-        guarded = true;
-        return operation("test", path).value(value);
-    }
+  public JsonPatch test(String path, @Nullable Object value) {
+    guarded = true;
+    return operation("test", path).value(value);
+  }
 
-    /** Tests that the object still has the version that was observed. */
-    public JsonPatch testVersion(String resourceVersion) {
-        return test("/metadata/resourceVersion", resourceVersion);
-    }
+  /** Tests that the object still has the version that was observed. */
+  public JsonPatch testVersion(String resourceVersion) {
+    return test("/metadata/resourceVersion", resourceVersion);
+  }
 
-    public JsonPatch add(String path, @Nullable Object value) {
-        return operation("add", path).value(value);
-    }
+  public JsonPatch add(String path, @Nullable Object value) {
+    return operation("add", path).value(value);
+  }
 
-    public JsonPatch replace(String path, @Nullable Object value) {
-        return operation("replace", path).value(value);
-    }
+  public JsonPatch replace(String path, @Nullable Object value) {
+    return operation("replace", path).value(value);
+  }
 
-    public JsonPatch remove(String path) {
-        return operation("remove", path);
-    }
+  public JsonPatch remove(String path) {
+    return operation("remove", path);
+  }
 
-    /**
-     * Escapes a key for use in a path. For example, {@code siterecovery.trilio.io/claim} has a
-     * slash.
-     */
-    public static String escape(String key) {
-        return key.replace("~", "~0").replace("/", "~1");
-    }
+  /**
+   * Escapes a key for use in a path. For example, {@code siterecovery.trilio.io/claim} has a slash.
+   */
+  public static String escape(String key) {
+    return key.replace("~", "~0").replace("/", "~1");
+  }
 
-    public JsonNode toJson() {
-        return operations.deepCopy();
-    }
+  public JsonNode toJson() {
+    return operations.deepCopy();
+  }
 
-    public boolean isGuarded() {
-        return guarded;
-    }
+  public boolean isGuarded() {
+    return guarded;
+  }
 
-    @Override
-    public String toString() {
-        return operations.toString();
-    }
+  @Override
+  public String toString() {
+    return operations.toString();
+  }
 
-    private JsonPatch operation(String op, String path) {
-        operations.addObject().put("op", op).put("path", path);
-        return this;
-    }
+  private JsonPatch operation(String op, String path) {
+    operations.addObject().put("op", op).put("path", path);
+    return this;
+  }
 
-    private JsonPatch value(@Nullable Object value) {
-        ObjectNode last = (ObjectNode) operations.get(operations.size() - 1);
-        last.set("value", KubernetesJson.mapper().valueToTree(value));
-        return this;
-    }
+  private JsonPatch value(@Nullable Object value) {
+    ObjectNode last = (ObjectNode) operations.get(operations.size() - 1);
+    last.set("value", KubernetesJson.mapper().valueToTree(value));
+    return this;
+  }
 
-    private JsonPatch() {}
+  private JsonPatch() {}
 }

@@ -9,6 +9,6 @@ import java.util.Set;
  */
 public interface Keeper extends Follower {
 
-    /** The cached objects. Any that are missing from a relist are reported as deleted. */
-    Set<ObjectName> kept();
+  /** The cached objects. Any that are missing from a relist are reported as deleted. */
+  Set<ObjectName> kept();
 }

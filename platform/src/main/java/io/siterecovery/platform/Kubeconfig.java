@@ -15,66 +15,62 @@ import org.jspecify.annotations.Nullable;
  *     address
  */
 public record Kubeconfig(
-        URI server,
-        String certificateAuthority,
-        Credential credential,
-        @Nullable String serverName) {
+    URI server, String certificateAuthority, Credential credential, @Nullable String serverName) {
 
-    public Kubeconfig(URI server, String certificateAuthority, Credential credential) {
-        this(server, certificateAuthority, credential, null);
+  public Kubeconfig(URI server, String certificateAuthority, Credential credential) {
+    this(server, certificateAuthority, credential, null);
+  }
+
+  /** The name that the server's certificate must have. */
+  public String verifiedName() {
+    return serverName == null ? server.getHost() : serverName;
+  }
+
+  /** The credential for the API server. */
+  public sealed interface Credential {
+
+    record Token(SecretText value) implements Credential {}
+
+    /**
+     * A token file that is rotated periodically, as in a Pod. Only the platform's own credential
+     * can be a file; a deployment's kubeconfig may not reference files.
+     */
+    record TokenFile(Path path) implements Credential {}
+
+    /**
+     * Certificate and key, both as PEM.
+     *
+     * @param token sent as well, as kubectl does; API servers use it if they reject the certificate
+     */
+    record ClientCertificate(String certificate, SecretText key, @Nullable SecretText token)
+        implements Credential {
+
+      public ClientCertificate(String certificate, SecretText key) {
+        this(certificate, key, null);
+      }
     }
 
-    /** The name that the server's certificate must have. */
-    public String verifiedName() {
-        return serverName == null ? server.getHost() : serverName;
+    /** The embedded token that is sent with each request, if there is one. */
+    default @Nullable SecretText bearer() {
+      return switch (this) {
+        case Token(SecretText value) -> value;
+        case TokenFile _ -> null;
+        case ClientCertificate certificate -> certificate.token();
+      };
+    }
+  }
+
+  /** A kubeconfig that is not accepted. The message names keys and limits, never values. */
+  public static final class Refused extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    public Refused(String reason) {
+      super(reason);
     }
 
-    /** The credential for the API server. */
-    public sealed interface Credential {
-
-        record Token(SecretText value) implements Credential {}
-
-        /**
-         * A token file that is rotated periodically, as in a Pod. Only the platform's own
-         * credential can be a file; a deployment's kubeconfig may not reference files.
-         */
-        record TokenFile(Path path) implements Credential {}
-
-        /**
-         * Certificate and key, both as PEM.
-         *
-         * @param token sent as well, as kubectl does; API servers use it if they reject the
-         *     certificate
-         */
-        record ClientCertificate(String certificate, SecretText key, @Nullable SecretText token)
-                implements Credential {
-
-            public ClientCertificate(String certificate, SecretText key) {
-                this(certificate, key, null);
-            }
-        }
-
-        /** The embedded token that is sent with each request, if there is one. */
-        default @Nullable SecretText bearer() {
-            return switch (this) {
-                case Token(SecretText value) -> value;
-                case TokenFile _ -> null;
-                case ClientCertificate certificate -> certificate.token();
-            };
-        }
+    public Refused(String reason, @Nullable Throwable cause) {
+      super(reason, cause);
     }
-
-    /** A kubeconfig that is not accepted. The message names keys and limits, never values. */
-    public static final class Refused extends Exception {
-
-        private static final long serialVersionUID = 1L;
-
-        public Refused(String reason) {
-            super(reason);
-        }
-
-        public Refused(String reason, @Nullable Throwable cause) {
-            super(reason, cause);
-        }
-    }
+  }
 }

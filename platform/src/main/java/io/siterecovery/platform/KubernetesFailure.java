@@ -8,50 +8,50 @@ import io.siterecovery.model.UserText;
  */
 public final class KubernetesFailure extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
+  private static final long serialVersionUID = 1L;
 
-    public enum Reason {
-        NOT_FOUND,
-        /** The object has another version than expected, or a test of the patch failed. */
-        CONFLICT,
-        ALREADY_EXISTS,
-        /** Not authorized, or refused by an admission policy with this reason. */
-        FORBIDDEN,
-        /** Refused by the schema or by an admission policy. */
-        INVALID,
-        /** No response before the deadline. The outcome is unknown. */
-        UNREACHABLE,
-        /** The version to watch from is too old (410). */
-        EXPIRED,
-        /** The kubeconfig points to a different cluster than the one in the ProtectionZone. */
-        WRONG_CLUSTER,
-        OTHER
-    }
+  public enum Reason {
+    NOT_FOUND,
+    /** The object has another version than expected, or a test of the patch failed. */
+    CONFLICT,
+    ALREADY_EXISTS,
+    /** Not authorized, or refused by an admission policy with this reason. */
+    FORBIDDEN,
+    /** Refused by the schema or by an admission policy. */
+    INVALID,
+    /** No response before the deadline. The outcome is unknown. */
+    UNREACHABLE,
+    /** The version to watch from is too old (410). */
+    EXPIRED,
+    /** The kubeconfig points to a different cluster than the one in the ProtectionZone. */
+    WRONG_CLUSTER,
+    OTHER
+  }
 
-    private final Reason reason;
-    private final int code;
+  private final Reason reason;
+  private final int code;
 
-    /**
-     * Describes a failed call.
-     *
-     * @param code the HTTP status; 0 if there was no response
-     */
-    public KubernetesFailure(Reason reason, int code, String message) {
-        // API servers and webhooks quote the values that they reject.
-        super(UserText.line(String.valueOf(message)));
-        this.reason = reason;
-        this.code = code;
-    }
+  /**
+   * Describes a failed call.
+   *
+   * @param code the HTTP status; 0 if there was no response
+   */
+  public KubernetesFailure(Reason reason, int code, String message) {
+    // API servers and webhooks quote the values that they reject.
+    super(UserText.line(String.valueOf(message)));
+    this.reason = reason;
+    this.code = code;
+  }
 
-    public Reason reason() {
-        return reason;
-    }
+  public Reason reason() {
+    return reason;
+  }
 
-    public int code() {
-        return code;
-    }
+  public int code() {
+    return code;
+  }
 
-    public String message() {
-        return String.valueOf(getMessage());
-    }
+  public String message() {
+    return String.valueOf(getMessage());
+  }
 }

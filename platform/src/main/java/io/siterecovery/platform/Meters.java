@@ -24,110 +24,110 @@ import java.util.stream.DoubleStream;
  */
 public final class Meters implements AutoCloseable {
 
-    private final MeterRegistry registry;
-    private final Map<Label, String> owner;
-    private final Set<Meter> registered = ConcurrentHashMap.newKeySet();
-    private boolean closed;
+  private final MeterRegistry registry;
+  private final Map<Label, String> owner;
+  private final Set<Meter> registered = ConcurrentHashMap.newKeySet();
+  private boolean closed;
 
-    /**
-     * Prepares the metrics of an owner.
-     *
-     * @param owner labels that all its metrics have
-     */
-    public Meters(MeterRegistry registry, Map<Label, String> owner) {
-        this.registry = registry;
-        this.owner = Map.copyOf(owner);
-    }
+  /**
+   * Prepares the metrics of an owner.
+   *
+   * @param owner labels that all its metrics have
+   */
+  public Meters(MeterRegistry registry, Map<Label, String> owner) {
+    this.registry = registry;
+    this.owner = Map.copyOf(owner);
+  }
 
-    /** The metrics of a tenant. */
-    public static Meters of(TenantContext tenant) {
-        return new Meters(tenant.metrics(), Map.of(Label.TENANT, tenant.tenant().name()));
-    }
+  /** The metrics of a tenant. */
+  public static Meters of(TenantContext tenant) {
+    return new Meters(tenant.metrics(), Map.of(Label.TENANT, tenant.tenant().name()));
+  }
 
-    /**
-     * Registers a gauge.
-     *
-     * @param value called at each scrape, on the scraping thread
-     * @param labels values for those labels of the metric that the owner does not set
-     */
-    public void gauge(Metric metric, Map<Label, String> labels, Supplier<? extends Number> value) {
-        check(metric, Kind.GAUGE);
-        registered(
-                () ->
-                        Gauge.builder(metric.meterName(), value::get)
-                                .description(metric.description())
-                                .tags(tags(metric, labels))
-                                .register(registry));
-    }
+  /**
+   * Registers a gauge.
+   *
+   * @param value called at each scrape, on the scraping thread
+   * @param labels values for those labels of the metric that the owner does not set
+   */
+  public void gauge(Metric metric, Map<Label, String> labels, Supplier<? extends Number> value) {
+    check(metric, Kind.GAUGE);
+    registered(
+        () ->
+            Gauge.builder(metric.meterName(), value::get)
+                .description(metric.description())
+                .tags(tags(metric, labels))
+                .register(registry));
+  }
 
-    public void count(Metric metric, Map<Label, String> labels) {
-        check(metric, Kind.COUNTER);
-        registered(
-                        () ->
-                                Counter.builder(metric.meterName())
-                                        .description(metric.description())
-                                        .tags(tags(metric, labels))
-                                        .register(registry))
-                .ifPresent(Counter::increment);
-    }
+  public void count(Metric metric, Map<Label, String> labels) {
+    check(metric, Kind.COUNTER);
+    registered(
+            () ->
+                Counter.builder(metric.meterName())
+                    .description(metric.description())
+                    .tags(tags(metric, labels))
+                    .register(registry))
+        .ifPresent(Counter::increment);
+  }
 
-    /**
-     * Adds a value to a summary.
-     *
-     * @param amount in the unit of the metric
-     */
-    public void record(Metric metric, Map<Label, String> labels, double amount) {
-        check(metric, Kind.SUMMARY);
-        registered(
-                        () ->
-                                DistributionSummary.builder(metric.meterName())
-                                        .description(metric.description())
-                                        .tags(tags(metric, labels))
-                                        .register(registry))
-                .ifPresent(summary -> summary.record(amount));
-    }
+  /**
+   * Adds a value to a summary.
+   *
+   * @param amount in the unit of the metric
+   */
+  public void record(Metric metric, Map<Label, String> labels, double amount) {
+    check(metric, Kind.SUMMARY);
+    registered(
+            () ->
+                DistributionSummary.builder(metric.meterName())
+                    .description(metric.description())
+                    .tags(tags(metric, labels))
+                    .register(registry))
+        .ifPresent(summary -> summary.record(amount));
+  }
 
-    /**
-     * The present values of a gauge, for all owners.
-     *
-     * @param metric a gauge
-     */
-    public static DoubleStream values(MeterRegistry registry, Metric metric) {
-        return registry.find(metric.meterName()).gauges().stream().mapToDouble(Gauge::value);
-    }
+  /**
+   * The present values of a gauge, for all owners.
+   *
+   * @param metric a gauge
+   */
+  public static DoubleStream values(MeterRegistry registry, Metric metric) {
+    return registry.find(metric.meterName()).gauges().stream().mapToDouble(Gauge::value);
+  }
 
-    /** Removes all metrics of the owner. Values that are recorded later are ignored. */
-    @Override
-    public synchronized void close() {
-        closed = true;
-        registered.forEach(registry::remove);
-        registered.clear();
-    }
+  /** Removes all metrics of the owner. Values that are recorded later are ignored. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    registered.forEach(registry::remove);
+    registered.clear();
+  }
 
-    private synchronized <M extends Meter> Optional<M> registered(Supplier<M> factory) {
-        if (closed) {
-            return Optional.empty();
-        }
-        M meter = factory.get();
-        registered.add(meter);
-        return Optional.of(meter);
+  private synchronized <M extends Meter> Optional<M> registered(Supplier<M> factory) {
+    if (closed) {
+      return Optional.empty();
     }
+    M meter = factory.get();
+    registered.add(meter);
+    return Optional.of(meter);
+  }
 
-    private Tags tags(Metric metric, Map<Label, String> labels) {
-        List<Tag> tags = new ArrayList<>();
-        for (Label label : metric.labels()) {
-            String value = labels.containsKey(label) ? labels.get(label) : owner.get(label);
-            if (value == null) {
-                throw new IllegalArgumentException(metric + " needs a value for " + label);
-            }
-            tags.add(Tag.of(label.key(), label.bounded(value)));
-        }
-        return Tags.of(tags);
+  private Tags tags(Metric metric, Map<Label, String> labels) {
+    List<Tag> tags = new ArrayList<>();
+    for (Label label : metric.labels()) {
+      String value = labels.containsKey(label) ? labels.get(label) : owner.get(label);
+      if (value == null) {
+        throw new IllegalArgumentException(metric + " needs a value for " + label);
+      }
+      tags.add(Tag.of(label.key(), label.bounded(value)));
     }
+    return Tags.of(tags);
+  }
 
-    private static void check(Metric metric, Kind kind) {
-        if (metric.kind() != kind) {
-            throw new IllegalArgumentException(metric + " is a " + metric.kind());
-        }
+  private static void check(Metric metric, Kind kind) {
+    if (metric.kind() != kind) {
+      throw new IllegalArgumentException(metric + " is a " + metric.kind());
     }
+  }
 }

@@ -9,8 +9,8 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
  */
 public record ObjectName(String namespace, String name) {
 
-    public static ObjectName of(GenericKubernetesResource object) {
-        String namespace = object.getMetadata().getNamespace();
-        return new ObjectName(namespace == null ? "" : namespace, object.getMetadata().getName());
-    }
+  public static ObjectName of(GenericKubernetesResource object) {
+    String namespace = object.getMetadata().getNamespace();
+    return new ObjectName(namespace == null ? "" : namespace, object.getMetadata().getName());
+  }
 }

@@ -15,33 +15,33 @@ import org.jspecify.annotations.Nullable;
  *     come from there, {@link ValueChecksum#NONE}
  */
 public record ReceivedEvent(
-        String topic,
-        String key,
-        long offset,
-        Instant appendedAt,
-        @Nullable Record data,
-        Map<String, String> headers,
-        long checksum) {
+    String topic,
+    String key,
+    long offset,
+    Instant appendedAt,
+    @Nullable Record data,
+    Map<String, String> headers,
+    long checksum) {
 
-    /**
-     * No delivered record has this offset.
-     *
-     * @deprecated every record goes through Kafka
-     */
-    @Deprecated public static final long AHEAD = -1;
+  /**
+   * No delivered record has this offset.
+   *
+   * @deprecated every record goes through Kafka
+   */
+  @Deprecated public static final long AHEAD = -1;
 
-    public ReceivedEvent {
-        headers = Map.copyOf(headers);
-    }
+  public ReceivedEvent {
+    headers = Map.copyOf(headers);
+  }
 
-    /** A record that did not come from a topic. */
-    public ReceivedEvent(
-            String topic,
-            String key,
-            long offset,
-            Instant appendedAt,
-            @Nullable Record data,
-            Map<String, String> headers) {
-        this(topic, key, offset, appendedAt, data, headers, ValueChecksum.NONE);
-    }
+  /** A record that did not come from a topic. */
+  public ReceivedEvent(
+      String topic,
+      String key,
+      long offset,
+      Instant appendedAt,
+      @Nullable Record data,
+      Map<String, String> headers) {
+    this(topic, key, offset, appendedAt, data, headers, ValueChecksum.NONE);
+  }
 }

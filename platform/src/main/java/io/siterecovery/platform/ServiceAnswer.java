@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
  */
 public record ServiceAnswer(int code, JsonNode body) {
 
-    public boolean isSuccess() {
-        return code / 100 == 2;
-    }
+  public boolean isSuccess() {
+    return code / 100 == 2;
+  }
 }

@@ -12,45 +12,45 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ServiceClient extends AutoCloseable {
 
-    /**
-     * Address and credentials of a service.
-     *
-     * @param url http or https, without a path
-     * @param certificateAuthority PEM; empty: the authorities that the JDK trusts
-     * @param credential a token or a client certificate; null: none
-     */
-    record Endpoint(
-            URI url, String certificateAuthority, Kubeconfig.@Nullable Credential credential) {}
+  /**
+   * Address and credentials of a service.
+   *
+   * @param url http or https, without a path
+   * @param certificateAuthority PEM; empty: the authorities that the JDK trusts
+   * @param credential a token or a client certificate; null: none
+   */
+  record Endpoint(
+      URI url, String certificateAuthority, Kubeconfig.@Nullable Credential credential) {}
 
-    /** Creates the clients of one tenant. */
-    interface Factory {
+  /** Creates the clients of one tenant. */
+  interface Factory {
 
-        /** For code that runs without a network. */
-        Factory NONE =
-                endpoint -> {
-                    throw new KubernetesFailure(
-                            KubernetesFailure.Reason.OTHER, 0, "cannot call " + endpoint.url());
-                };
-
-        /**
-         * Creates a client; nothing is sent yet.
-         *
-         * @throws KubernetesFailure if a certificate or key is not readable
-         */
-        ServiceClient connect(Endpoint endpoint);
-    }
+    /** For code that runs without a network. */
+    Factory NONE =
+        endpoint -> {
+          throw new KubernetesFailure(
+              KubernetesFailure.Reason.OTHER, 0, "cannot call " + endpoint.url());
+        };
 
     /**
-     * Sends one request. The future completes on the caller's context, and fails with a {@link
-     * KubernetesFailure} only if there is no response.
+     * Creates a client; nothing is sent yet.
      *
-     * @param path including the query
-     * @param deadline for the whole response. The service may keep working after it expires
+     * @throws KubernetesFailure if a certificate or key is not readable
      */
-    Future<ServiceAnswer> call(
-            String method, String path, @Nullable JsonNode body, Duration deadline);
+    ServiceClient connect(Endpoint endpoint);
+  }
 
-    /** Closes the connections once the open calls have ended. */
-    @Override
-    void close();
+  /**
+   * Sends one request. The future completes on the caller's context, and fails with a {@link
+   * KubernetesFailure} only if there is no response.
+   *
+   * @param path including the query
+   * @param deadline for the whole response. The service may keep working after it expires
+   */
+  Future<ServiceAnswer> call(
+      String method, String path, @Nullable JsonNode body, Duration deadline);
+
+  /** Closes the connections once the open calls have ended. */
+  @Override
+  void close();
 }

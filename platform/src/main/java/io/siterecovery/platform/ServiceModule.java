@@ -8,38 +8,38 @@ import io.vertx.core.Future;
  */
 public interface ServiceModule {
 
-    /** Short name for logs, metrics and {@code /readyz}. */
-    String name();
+  /** Short name for logs, metrics and {@code /readyz}. */
+  String name();
 
-    /** Modules start in ascending order, for each tenant. */
-    default int order() {
-        return 0;
-    }
+  /** Modules start in ascending order, for each tenant. */
+  default int order() {
+    return 0;
+  }
 
-    /**
-     * Not called.
-     *
-     * @deprecated starts no longer wait for free memory
-     */
-    @Deprecated
-    default boolean hasRoom() {
-        return true;
-    }
+  /**
+   * Not called.
+   *
+   * @deprecated starts no longer wait for free memory
+   */
+  @Deprecated
+  default boolean hasRoom() {
+    return true;
+  }
 
-    /**
-     * Not called.
-     *
-     * @deprecated modules need not defer work while tenants start
-     */
-    @Deprecated
-    default void startsWait(boolean now) {}
+  /**
+   * Not called.
+   *
+   * @deprecated modules need not defer work while tenants start
+   */
+  @Deprecated
+  default void startsWait(boolean now) {}
 
-    /**
-     * Starts the module's part for one tenant. Called on the tenant's own virtual-thread context,
-     * so it may wait.
-     *
-     * @return if it fails, the platform stops all parts of this tenant and starts them again later,
-     *     with exponential back-off
-     */
-    Future<? extends TenantPart> start(TenantContext tenant);
+  /**
+   * Starts the module's part for one tenant. Called on the tenant's own virtual-thread context, so
+   * it may wait.
+   *
+   * @return if it fails, the platform stops all parts of this tenant and starts them again later,
+   *     with exponential back-off
+   */
+  Future<? extends TenantPart> start(TenantContext tenant);
 }

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param deadline for the whole response. The service may keep working after it expires
  */
 public record ServiceRequest(
-        String namespace,
-        String service,
-        String method,
-        String path,
-        @Nullable JsonNode body,
-        Duration deadline) {}
+    String namespace,
+    String service,
+    String method,
+    String path,
+    @Nullable JsonNode body,
+    Duration deadline) {}

@@ -5,23 +5,22 @@ import io.vertx.core.Future;
 /** A subscription to one topic. */
 public interface Subscription {
 
-    /**
-     * Completes when every record that was in the topic at the time of subscribing has been
-     * handled.
-     */
-    Future<Void> caughtUp();
+  /**
+   * Completes when every record that was in the topic at the time of subscribing has been handled.
+   */
+  Future<Void> caughtUp();
 
-    /** Offset of the next record to be handled. */
-    long position();
+  /** Offset of the next record to be handled. */
+  long position();
 
-    /**
-     * Does nothing.
-     *
-     * @deprecated every record is delivered; check its {@code ce_id} in the handler
-     */
-    @Deprecated
-    default void passOver(String idPrefix) {}
+  /**
+   * Does nothing.
+   *
+   * @deprecated every record is delivered; check its {@code ce_id} in the handler
+   */
+  @Deprecated
+  default void passOver(String idPrefix) {}
 
-    /** No record is handled after this has returned on the subscriber's context. */
-    void close();
+  /** No record is handled after this has returned on the subscriber's context. */
+  void close();
 }

@@ -5,16 +5,16 @@ import io.siterecovery.model.crd.Names;
 
 /** Whether a VM does its work, wherever it runs. */
 public enum Availability {
-    RUNNING,
-    CANNOT_WRITE,
-    /** On purpose. */
-    STOPPED,
-    DOWN,
-    UNKNOWN;
+  RUNNING,
+  CANNOT_WRITE,
+  /** On purpose. */
+  STOPPED,
+  DOWN,
+  UNKNOWN;
 
-    @JsonValue
-    @Override
-    public String toString() {
-        return Names.camelCase(this);
-    }
+  @JsonValue
+  @Override
+  public String toString() {
+    return Names.camelCase(this);
+  }
 }

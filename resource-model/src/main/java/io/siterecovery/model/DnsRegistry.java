@@ -11,25 +11,25 @@ import java.util.Map;
  */
 public record DnsRegistry(String ownerId, String prefix) {
 
-    public static final DnsRegistry DEFAULT = new DnsRegistry("site-recovery", "");
+  public static final DnsRegistry DEFAULT = new DnsRegistry("site-recovery", "");
 
-    private static final String TYPE = "%{record_type}";
+  private static final String TYPE = "%{record_type}";
 
-    /** Reads the annotations of a deployment's Namespace. */
-    public static DnsRegistry read(Map<String, String> annotations) {
-        return new DnsRegistry(
-                annotations.getOrDefault(ApiGroups.DNS_TXT_OWNER_ID, DEFAULT.ownerId).strip(),
-                annotations.getOrDefault(ApiGroups.DNS_TXT_PREFIX, DEFAULT.prefix).strip());
-    }
+  /** Reads the annotations of a deployment's Namespace. */
+  public static DnsRegistry read(Map<String, String> annotations) {
+    return new DnsRegistry(
+        annotations.getOrDefault(ApiGroups.DNS_TXT_OWNER_ID, DEFAULT.ownerId).strip(),
+        annotations.getOrDefault(ApiGroups.DNS_TXT_PREFIX, DEFAULT.prefix).strip());
+  }
 
-    /** The name of the TXT record that has the owner of an A, AAAA or CNAME record. */
-    public String txtName(String name, String type) {
-        String template = prefix.contains(TYPE) ? prefix : prefix + TYPE + "-";
-        return template.replace(TYPE, type).toLowerCase(Locale.ROOT) + name;
-    }
+  /** The name of the TXT record that has the owner of an A, AAAA or CNAME record. */
+  public String txtName(String name, String type) {
+    String template = prefix.contains(TYPE) ? prefix : prefix + TYPE + "-";
+    return template.replace(TYPE, type).toLowerCase(Locale.ROOT) + name;
+  }
 
-    /** The shortest content of that TXT record. */
-    public String txtValue() {
-        return "heritage=external-dns,external-dns/owner=" + ownerId;
-    }
+  /** The shortest content of that TXT record. */
+  public String txtValue() {
+    return "heritage=external-dns,external-dns/owner=" + ownerId;
+  }
 }

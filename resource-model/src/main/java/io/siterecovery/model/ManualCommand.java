@@ -8,24 +8,24 @@ import org.jspecify.annotations.Nullable;
 
 /** A command that an administrator has to run. */
 public record ManualCommand(
-        @Schema(
-                        value = "Node to run it on. Unset for a command of the LINSTOR client.",
-                        maxLength = Names.SUBDOMAIN_LENGTH)
-                @Nullable String node,
-        @Schema(value = "The command line.", maxLength = 2048) String command) {
+    @Schema(
+            value = "Node to run it on. Unset for a command of the LINSTOR client.",
+            maxLength = Names.SUBDOMAIN_LENGTH)
+        @Nullable String node,
+    @Schema(value = "The command line.", maxLength = 2048) String command) {
 
-    public static final int MAX_LISTED = 1024;
+  public static final int MAX_LISTED = 1024;
 
-    private static final Pattern ENTRY = Pattern.compile("on ([^\\s,:]+)(?:, [^:]*)?: (.+)");
+  private static final Pattern ENTRY = Pattern.compile("on ([^\\s,:]+)(?:, [^:]*)?: (.+)");
 
-    /**
-     * Reads the stored format of {@code status.operation.commands}: {@code on <node>[, <why>]:
-     * <command>}.
-     */
-    public static ManualCommand ofEntry(String entry) {
-        Matcher parts = ENTRY.matcher(entry);
-        return parts.matches()
-                ? new ManualCommand(parts.group(1), parts.group(2))
-                : new ManualCommand(null, entry);
-    }
+  /**
+   * Reads the stored format of {@code status.operation.commands}: {@code on <node>[, <why>]:
+   * <command>}.
+   */
+  public static ManualCommand ofEntry(String entry) {
+    Matcher parts = ENTRY.matcher(entry);
+    return parts.matches()
+        ? new ManualCommand(parts.group(1), parts.group(2))
+        : new ManualCommand(null, entry);
+  }
 }

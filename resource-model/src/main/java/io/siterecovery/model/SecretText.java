@@ -14,44 +14,44 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SecretText {
 
-    private static final String REDACTED = "[redacted]";
+  private static final String REDACTED = "[redacted]";
 
-    private final byte[] utf8;
+  private final byte[] utf8;
 
-    private SecretText(byte[] utf8) {
-        this.utf8 = utf8;
-    }
+  private SecretText(byte[] utf8) {
+    this.utf8 = utf8;
+  }
 
-    @JsonCreator
-    public static SecretText of(String text) {
-        return new SecretText(text.getBytes(StandardCharsets.UTF_8));
-    }
+  @JsonCreator
+  public static SecretText of(String text) {
+    return new SecretText(text.getBytes(StandardCharsets.UTF_8));
+  }
 
-    public static SecretText of(byte[] utf8) {
-        return new SecretText(utf8.clone());
-    }
+  public static SecretText of(byte[] utf8) {
+    return new SecretText(utf8.clone());
+  }
 
-    public byte[] bytes() {
-        return utf8.clone();
-    }
+  public byte[] bytes() {
+    return utf8.clone();
+  }
 
-    public String text() {
-        return new String(utf8, StandardCharsets.UTF_8);
-    }
+  public String text() {
+    return new String(utf8, StandardCharsets.UTF_8);
+  }
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof SecretText secret && MessageDigest.isEqual(utf8, secret.utf8);
-    }
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SecretText secret && MessageDigest.isEqual(utf8, secret.utf8);
+  }
 
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(utf8);
-    }
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(utf8);
+  }
 
-    @Override
-    @JsonValue
-    public String toString() {
-        return REDACTED;
-    }
+  @Override
+  @JsonValue
+  public String toString() {
+    return REDACTED;
+  }
 }

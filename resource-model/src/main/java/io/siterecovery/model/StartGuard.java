@@ -21,93 +21,93 @@ import java.util.stream.Stream;
  */
 public record StartGuard(boolean enforced, Set<String> vms, Set<String> boots, Set<String> held) {
 
-    /** Stands for all VMs of the namespace, in place of a list that is too long. */
-    public static final String ALL = "*";
+  /** Stands for all VMs of the namespace, in place of a list that is too long. */
+  public static final String ALL = "*";
 
-    /** An object has room for 256 KiB of annotations. */
-    private static final int MAX_LIST_LENGTH = 90_000;
+  /** An object has room for 256 KiB of annotations. */
+  private static final int MAX_LIST_LENGTH = 90_000;
 
-    private static final String DOMAIN = "." + ApiGroups.PREFIX;
+  private static final String DOMAIN = "." + ApiGroups.PREFIX;
 
-    public StartGuard {
-        vms = shortened(vms);
-        boots = Set.copyOf(boots);
-        held = shortened(held);
+  public StartGuard {
+    vms = shortened(vms);
+    boots = Set.copyOf(boots);
+    held = shortened(held);
+  }
+
+  private static Set<String> shortened(Set<String> names) {
+    int length = names.stream().mapToInt(name -> name.length() + 1).sum();
+    return length > MAX_LIST_LENGTH ? Set.of(ALL) : Set.copyOf(names);
+  }
+
+  /** The label of a guarded Namespace: {@code policy} if it is enforced, else {@code taint}. */
+  public static String label(String deployment) {
+    return "start-guard" + DOMAIN + deployment;
+  }
+
+  public static String vmsKey(String deployment) {
+    return "protected-vms" + DOMAIN + deployment;
+  }
+
+  public static String bootsKey(String deployment) {
+    return "released-boots" + DOMAIN + deployment;
+  }
+
+  public static String heldKey(String deployment) {
+    return "held-vms" + DOMAIN + deployment;
+  }
+
+  /** The deployment's guard on a Namespace; empty if there is none. */
+  public static Optional<StartGuard> of(String deployment, JsonNode namespace) {
+    JsonNode label = namespace.at("/metadata/labels").path(label(deployment));
+    JsonNode annotations = namespace.at("/metadata/annotations");
+    return label.isTextual()
+        ? Optional.of(
+            new StartGuard(
+                label.asText().equals("policy"),
+                names(annotations.path(vmsKey(deployment))),
+                names(annotations.path(bootsKey(deployment))),
+                names(annotations.path(heldKey(deployment)))))
+        : Optional.empty();
+  }
+
+  /** The merge patch that stores this guard on a Namespace. */
+  public ObjectNode patch(String deployment) {
+    ObjectNode patch = removal(deployment);
+    patch.withObject("/metadata/labels").put(label(deployment), enforced ? "policy" : "taint");
+    ObjectNode annotations = patch.withObject("/metadata/annotations");
+    put(annotations, vmsKey(deployment), vms);
+    put(annotations, bootsKey(deployment), boots);
+    put(annotations, heldKey(deployment), held);
+    return patch;
+  }
+
+  /** The merge patch that removes a deployment's guard from a Namespace. */
+  public static ObjectNode removal(String deployment) {
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    patch.withObject("/metadata/labels").putNull(label(deployment));
+    List.of(vmsKey(deployment), bootsKey(deployment), heldKey(deployment))
+        .forEach(patch.withObject("/metadata/annotations")::putNull);
+    return patch;
+  }
+
+  public boolean covers(Set<String> names) {
+    return vms.contains(ALL) || vms.containsAll(names);
+  }
+
+  public boolean holds(String vm) {
+    return held.contains(ALL) || held.contains(vm);
+  }
+
+  private static void put(ObjectNode annotations, String key, Set<String> names) {
+    if (!names.isEmpty()) {
+      annotations.put(key, String.join(",", new TreeSet<>(names)));
     }
+  }
 
-    private static Set<String> shortened(Set<String> names) {
-        int length = names.stream().mapToInt(name -> name.length() + 1).sum();
-        return length > MAX_LIST_LENGTH ? Set.of(ALL) : Set.copyOf(names);
-    }
-
-    /** The label of a guarded Namespace: {@code policy} if it is enforced, else {@code taint}. */
-    public static String label(String deployment) {
-        return "start-guard" + DOMAIN + deployment;
-    }
-
-    public static String vmsKey(String deployment) {
-        return "protected-vms" + DOMAIN + deployment;
-    }
-
-    public static String bootsKey(String deployment) {
-        return "released-boots" + DOMAIN + deployment;
-    }
-
-    public static String heldKey(String deployment) {
-        return "held-vms" + DOMAIN + deployment;
-    }
-
-    /** The deployment's guard on a Namespace; empty if there is none. */
-    public static Optional<StartGuard> of(String deployment, JsonNode namespace) {
-        JsonNode label = namespace.at("/metadata/labels").path(label(deployment));
-        JsonNode annotations = namespace.at("/metadata/annotations");
-        return label.isTextual()
-                ? Optional.of(
-                        new StartGuard(
-                                label.asText().equals("policy"),
-                                names(annotations.path(vmsKey(deployment))),
-                                names(annotations.path(bootsKey(deployment))),
-                                names(annotations.path(heldKey(deployment)))))
-                : Optional.empty();
-    }
-
-    /** The merge patch that stores this guard on a Namespace. */
-    public ObjectNode patch(String deployment) {
-        ObjectNode patch = removal(deployment);
-        patch.withObject("/metadata/labels").put(label(deployment), enforced ? "policy" : "taint");
-        ObjectNode annotations = patch.withObject("/metadata/annotations");
-        put(annotations, vmsKey(deployment), vms);
-        put(annotations, bootsKey(deployment), boots);
-        put(annotations, heldKey(deployment), held);
-        return patch;
-    }
-
-    /** The merge patch that removes a deployment's guard from a Namespace. */
-    public static ObjectNode removal(String deployment) {
-        ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        patch.withObject("/metadata/labels").putNull(label(deployment));
-        List.of(vmsKey(deployment), bootsKey(deployment), heldKey(deployment))
-                .forEach(patch.withObject("/metadata/annotations")::putNull);
-        return patch;
-    }
-
-    public boolean covers(Set<String> names) {
-        return vms.contains(ALL) || vms.containsAll(names);
-    }
-
-    public boolean holds(String vm) {
-        return held.contains(ALL) || held.contains(vm);
-    }
-
-    private static void put(ObjectNode annotations, String key, Set<String> names) {
-        if (!names.isEmpty()) {
-            annotations.put(key, String.join(",", new TreeSet<>(names)));
-        }
-    }
-
-    private static Set<String> names(JsonNode list) {
-        return Stream.of(list.asText("").split(",", -1))
-                .filter(name -> !name.isEmpty())
-                .collect(Collectors.toSet());
-    }
+  private static Set<String> names(JsonNode list) {
+    return Stream.of(list.asText("").split(",", -1))
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.toSet());
+  }
 }

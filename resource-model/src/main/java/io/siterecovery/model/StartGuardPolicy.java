@@ -14,89 +14,89 @@ import java.util.List;
  */
 public final class StartGuardPolicy {
 
-    public static String name(String deployment) {
-        return "site-recovery-start-guard-" + deployment;
-    }
+  public static String name(String deployment) {
+    return "site-recovery-start-guard-" + deployment;
+  }
 
-    static PolicyObject policy(String deployment, List<String> namespaces) {
-        ObjectNode policy = FencePolicy.object(ResourceKind.ADMISSION_POLICY, name(deployment));
-        ObjectNode spec = policy.putObject("spec").put("failurePolicy", "Fail");
-        spec.putObject("paramKind").put("apiVersion", "v1").put("kind", "Node");
-        ArrayNode rules = FencePolicy.constraints(spec, namespaces);
-        FencePolicy.rule(rules, "", "v1", "pods/binding", "CREATE")
-                .withArray("resources")
-                .add("bindings");
-        FencePolicy.rule(rules, "kubevirt.io", "*", "virtualmachineinstances", "UPDATE")
-                .withArray("resources")
-                .add("virtualmachineinstances/status");
-        spec.withArray("/matchConstraints/namespaceSelector/matchExpressions")
-                .addObject()
-                .put("key", StartGuard.label(deployment))
-                .put("operator", "Exists");
-        // The policy is evaluated once per Node, so it skips VMIs that are already on one.
-        spec.withArray("/matchConstraints/objectSelector/matchExpressions")
-                .addObject()
-                .put("key", "kubevirt.io/nodeName")
-                .put("operator", "DoesNotExist");
-        spec.putArray("matchConditions")
-                .addObject()
-                .put("name", "starts-a-vm")
-                .put(
-                        "expression",
-                        "request.operation == 'CREATE'"
-                                + " ? object.metadata.name.startsWith('virt-launcher-')"
-                                + " && size(object.metadata.name) > 20"
-                                + " : has(object.status) && has(object.status.nodeName)"
-                                + " && !(has(oldObject.status) && has(oldObject.status.nodeName))");
-        ArrayNode variables = spec.putArray("variables");
-        FencePolicy.variable(variables, "name", "string(object.metadata.name)");
-        // A binding shows only the pod's name, virt-launcher-<vm>-xxxxx, which is cut to 63
-        // characters. The first 43 characters of the VM's name are then all that is known.
-        FencePolicy.variable(
-                variables,
-                "entry",
-                "request.operation != 'CREATE' ? ',' + variables.name + ','"
-                        + " : size(variables.name) >= 63 ? ',' + variables.name.substring(14, 57)"
-                        + " : ',' + variables.name.substring(14, size(variables.name) - 6) + ','");
-        FencePolicy.variable(
-                variables, "vms", annotation("namespaceObject", StartGuard.vmsKey(deployment)));
-        FencePolicy.variable(
-                variables, "boots", annotation("namespaceObject", StartGuard.bootsKey(deployment)));
-        FencePolicy.variable(
-                variables, "held", annotation("namespaceObject", StartGuard.heldKey(deployment)));
-        FencePolicy.variable(variables, "manual", annotation("params", ApiGroups.DRBD_RELEASE));
-        FencePolicy.variable(
-                variables,
-                "boot",
-                "has(params.status) && has(params.status.nodeInfo)"
-                        + " && has(params.status.nodeInfo.bootID)"
-                        + " ? string(params.status.nodeInfo.bootID) : ''");
-        spec.putArray("validations")
-                .addObject()
-                .put(
-                        "expression",
-                        "(variables.boots.contains(variables.boot) && !%s) || variables.manual.contains(variables.boot) || !%s"
-                                .formatted(lists("held"), lists("vms")))
-                .put("reason", "Forbidden")
-                .put(
-                        "messageExpression",
-                        "'the protected VM cannot start: ' + (variables.boots.contains(variables.boot)"
-                                + " ? 'a node' : 'node ' + params.metadata.name) + ' has booted, and Site"
-                                + " Recovery has not yet confirmed that this cluster is the active site of"
-                                + " the VM. Run pgctl status. If the control plane is down, see \"Release"
-                                + " a site\" in the runbook'");
-        return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
-    }
+  static PolicyObject policy(String deployment, List<String> namespaces) {
+    ObjectNode policy = FencePolicy.object(ResourceKind.ADMISSION_POLICY, name(deployment));
+    ObjectNode spec = policy.putObject("spec").put("failurePolicy", "Fail");
+    spec.putObject("paramKind").put("apiVersion", "v1").put("kind", "Node");
+    ArrayNode rules = FencePolicy.constraints(spec, namespaces);
+    FencePolicy.rule(rules, "", "v1", "pods/binding", "CREATE")
+        .withArray("resources")
+        .add("bindings");
+    FencePolicy.rule(rules, "kubevirt.io", "*", "virtualmachineinstances", "UPDATE")
+        .withArray("resources")
+        .add("virtualmachineinstances/status");
+    spec.withArray("/matchConstraints/namespaceSelector/matchExpressions")
+        .addObject()
+        .put("key", StartGuard.label(deployment))
+        .put("operator", "Exists");
+    // The policy is evaluated once per Node, so it skips VMIs that are already on one.
+    spec.withArray("/matchConstraints/objectSelector/matchExpressions")
+        .addObject()
+        .put("key", "kubevirt.io/nodeName")
+        .put("operator", "DoesNotExist");
+    spec.putArray("matchConditions")
+        .addObject()
+        .put("name", "starts-a-vm")
+        .put(
+            "expression",
+            "request.operation == 'CREATE'"
+                + " ? object.metadata.name.startsWith('virt-launcher-')"
+                + " && size(object.metadata.name) > 20"
+                + " : has(object.status) && has(object.status.nodeName)"
+                + " && !(has(oldObject.status) && has(oldObject.status.nodeName))");
+    ArrayNode variables = spec.putArray("variables");
+    FencePolicy.variable(variables, "name", "string(object.metadata.name)");
+    // A binding shows only the pod's name, virt-launcher-<vm>-xxxxx, which is cut to 63
+    // characters. The first 43 characters of the VM's name are then all that is known.
+    FencePolicy.variable(
+        variables,
+        "entry",
+        "request.operation != 'CREATE' ? ',' + variables.name + ','"
+            + " : size(variables.name) >= 63 ? ',' + variables.name.substring(14, 57)"
+            + " : ',' + variables.name.substring(14, size(variables.name) - 6) + ','");
+    FencePolicy.variable(
+        variables, "vms", annotation("namespaceObject", StartGuard.vmsKey(deployment)));
+    FencePolicy.variable(
+        variables, "boots", annotation("namespaceObject", StartGuard.bootsKey(deployment)));
+    FencePolicy.variable(
+        variables, "held", annotation("namespaceObject", StartGuard.heldKey(deployment)));
+    FencePolicy.variable(variables, "manual", annotation("params", ApiGroups.DRBD_RELEASE));
+    FencePolicy.variable(
+        variables,
+        "boot",
+        "has(params.status) && has(params.status.nodeInfo)"
+            + " && has(params.status.nodeInfo.bootID)"
+            + " ? string(params.status.nodeInfo.bootID) : ''");
+    spec.putArray("validations")
+        .addObject()
+        .put(
+            "expression",
+            "(variables.boots.contains(variables.boot) && !%s) || variables.manual.contains(variables.boot) || !%s"
+                .formatted(lists("held"), lists("vms")))
+        .put("reason", "Forbidden")
+        .put(
+            "messageExpression",
+            "'the protected VM cannot start: ' + (variables.boots.contains(variables.boot)"
+                + " ? 'a node' : 'node ' + params.metadata.name) + ' has booted, and Site"
+                + " Recovery has not yet confirmed that this cluster is the active site of"
+                + " the VM. Run pgctl status. If the control plane is down, see \"Release"
+                + " a site\" in the runbook'");
+    return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
+  }
 
-    private static String annotation(String object, String key) {
-        String all = object + ".metadata.annotations";
-        return "has(%s) && '%s' in %s ? string(%s['%s']) : ''".formatted(all, key, all, all, key);
-    }
+  private static String annotation(String object, String key) {
+    String all = object + ".metadata.annotations";
+    return "has(%s) && '%s' in %s ? string(%s['%s']) : ''".formatted(all, key, all, all, key);
+  }
 
-    private static String lists(String variable) {
-        return "(variables.%s == '%s' || (',' + variables.%s + ',').contains(variables.entry))"
-                .formatted(variable, StartGuard.ALL, variable);
-    }
+  private static String lists(String variable) {
+    return "(variables.%s == '%s' || (',' + variables.%s + ',').contains(variables.entry))"
+        .formatted(variable, StartGuard.ALL, variable);
+  }
 
-    private StartGuardPolicy() {}
+  private StartGuardPolicy() {}
 }

@@ -8,35 +8,35 @@ import java.util.stream.Collectors;
 /** Words values for messages, in the same way for the control plane and its clients. */
 public final class UserText {
 
-    /** How many names a message lists. The others are counted. */
-    public static final int MAX_NAMED = 5;
+  /** How many names a message lists. The others are counted. */
+  public static final int MAX_NAMED = 5;
 
-    private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+  private static final Pattern LINE_BREAK = Pattern.compile("\\R");
 
-    /**
-     * A value that enters a message. With a line break, it could pass for the message's next step.
-     */
-    public static String line(String value) {
-        return LINE_BREAK.matcher(value).replaceAll(" ");
-    }
+  /**
+   * A value that enters a message. With a line break, it could pass for the message's next step.
+   */
+  public static String line(String value) {
+    return LINE_BREAK.matcher(value).replaceAll(" ");
+  }
 
-    public static String line(String value, int maxLength) {
-        String line = line(value);
-        return line.codePointCount(0, line.length()) <= maxLength
-                ? line
-                : line.substring(0, line.offsetByCodePoints(0, maxLength - 1)) + "…";
-    }
+  public static String line(String value, int maxLength) {
+    String line = line(value);
+    return line.codePointCount(0, line.length()) <= maxLength
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, maxLength - 1)) + "…";
+  }
 
-    /** For example "1 VM" or "2 VMs". */
-    public static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
-    }
+  /** For example "1 VM" or "2 VMs". */
+  public static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
 
-    /** For example "a, b, c, d, e and 2 more". */
-    public static <T> String names(List<T> all, Function<T, String> name) {
-        return all.stream().limit(MAX_NAMED).map(name).collect(Collectors.joining(", "))
-                + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
-    }
+  /** For example "a, b, c, d, e and 2 more". */
+  public static <T> String names(List<T> all, Function<T, String> name) {
+    return all.stream().limit(MAX_NAMED).map(name).collect(Collectors.joining(", "))
+        + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
+  }
 
-    private UserText() {}
+  private UserText() {}
 }

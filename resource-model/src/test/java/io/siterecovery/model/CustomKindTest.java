@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 
 class CustomKindTest {
 
-    @Test
-    void each_kind_with_a_crd_has_one_descriptor() {
-        assertThat(CustomKind.ALL)
-                .extracting(CustomKind::resource)
-                .containsExactlyInAnyOrderElementsOf(Crd.ALL.stream().map(Crd::kind).toList());
-    }
+  @Test
+  void each_kind_with_a_crd_has_one_descriptor() {
+    assertThat(CustomKind.ALL)
+        .extracting(CustomKind::resource)
+        .containsExactlyInAnyOrderElementsOf(Crd.ALL.stream().map(Crd::kind).toList());
+  }
 }

@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 
 class OrdererPolicyTest {
 
-    /** Otherwise the control plane does not believe it. */
-    @Test
-    void the_manifest_for_the_quorum_cluster_contains_the_expected_policy() throws Exception {
-        Path manifest = Path.of("..", "deploy", "policy-orders.yaml");
-        try (MappingIterator<JsonNode> documents =
-                new YAMLMapper().readerFor(JsonNode.class).readValues(manifest.toFile())) {
-            assertThat(documents.readAll())
-                    .isEqualTo(
-                            OrdererPolicy.of(OrdererPolicy.CENTRAL, List.of()).stream()
-                                    .map(policy -> (JsonNode) policy.object())
-                                    .toList());
-        }
+  /** Otherwise the control plane does not believe it. */
+  @Test
+  void the_manifest_for_the_quorum_cluster_contains_the_expected_policy() throws Exception {
+    Path manifest = Path.of("..", "deploy", "policy-orders.yaml");
+    try (MappingIterator<JsonNode> documents =
+        new YAMLMapper().readerFor(JsonNode.class).readValues(manifest.toFile())) {
+      assertThat(documents.readAll())
+          .isEqualTo(
+              OrdererPolicy.of(OrdererPolicy.CENTRAL, List.of()).stream()
+                  .map(policy -> (JsonNode) policy.object())
+                  .toList());
     }
+  }
 }

@@ -7,54 +7,54 @@ import org.junit.jupiter.api.Test;
 
 class TestDocumentTest {
 
-    private static final String SPEC =
-            "{'protectionGroupRef':{'name':'db'},'testNamespace':'lab','retentionTime':'1h30m','verification':{'probes':[{'name':'sql','vm':'db-1','tcp':{'port':5432}}]}}";
-    private static final String FAILED =
-            "'result':'Failed','group':'shop/db','cluster':'west','finishedAt':'2027-01-09T02:00:00Z','virtualMachines':[{'name':'db-1','state':'Verified','seconds':61},{'name':'db-2','state':'Failed','message':'<img src=x> 100%'}]";
+  private static final String SPEC =
+      "{'protectionGroupRef':{'name':'db'},'testNamespace':'lab','retentionTime':'1h30m','verification':{'probes':[{'name':'sql','vm':'db-1','tcp':{'port':5432}}]}}";
+  private static final String FAILED =
+      "'result':'Failed','group':'shop/db','cluster':'west','finishedAt':'2027-01-09T02:00:00Z','virtualMachines':[{'name':'db-1','state':'Verified','seconds':61},{'name':'db-2','state':'Failed','message':'<img src=x> 100%'}]";
 
-    @Test
-    void the_report_has_a_result_for_each_vm_and_says_where_the_test_vms_are() throws Exception {
-        assertThat(page("{'phase':'Failed'," + FAILED + "}"))
-                .containsSubsequence(
-                        "The test failed. Copies of 1 of 2 VMs",
-                        "kept in namespace lab on west",
-                        "removed at 2027-01-09 03:30:00 UTC",
-                        "db-1",
-                        "Passed",
-                        "1 min 1 s",
-                        "db-2",
-                        "Failed",
-                        "&lt;img src=x&gt; 100%",
-                        "sql: connect to port 5432 of db-1",
-                        "Not checked")
-                .doesNotContain("<img");
-    }
+  @Test
+  void the_report_has_a_result_for_each_vm_and_says_where_the_test_vms_are() throws Exception {
+    assertThat(page("{'phase':'Failed'," + FAILED + "}"))
+        .containsSubsequence(
+            "The test failed. Copies of 1 of 2 VMs",
+            "kept in namespace lab on west",
+            "removed at 2027-01-09 03:30:00 UTC",
+            "db-1",
+            "Passed",
+            "1 min 1 s",
+            "db-2",
+            "Failed",
+            "&lt;img src=x&gt; 100%",
+            "sql: connect to port 5432 of db-1",
+            "Not checked")
+        .doesNotContain("<img");
+  }
 
-    @Test
-    void removed_test_vms_are_not_reported_as_kept() throws Exception {
-        assertThat(page("{'removedAt':'2027-01-09T02:05:00Z'," + FAILED + "}"))
-                .contains("were removed at 2027-01-09 02:05:00 UTC")
-                .doesNotContain("kept");
-    }
+  @Test
+  void removed_test_vms_are_not_reported_as_kept() throws Exception {
+    assertThat(page("{'removedAt':'2027-01-09T02:05:00Z'," + FAILED + "}"))
+        .contains("were removed at 2027-01-09 02:05:00 UTC")
+        .doesNotContain("kept");
+  }
 
-    @Test
-    void a_test_that_could_not_start_is_inconclusive() throws Exception {
-        assertThat(page("{'result':'Failed','message':'no space','report':{'inconclusive':true}}"))
-                .contains("was inconclusive", "Cause: no space")
-                .doesNotContain("The test failed", "test VMs");
-    }
+  @Test
+  void a_test_that_could_not_start_is_inconclusive() throws Exception {
+    assertThat(page("{'result':'Failed','message':'no space','report':{'inconclusive':true}}"))
+        .contains("was inconclusive", "Cause: no space")
+        .doesNotContain("The test failed", "test VMs");
+  }
 
-    private static String page(String status) throws JsonProcessingException {
-        return ReportPage.render(
-                ReportDocument.ofTest(
-                        "t",
-                        "uid",
-                        read(SPEC, TestFailoverSpec.class),
-                        read(status, TestFailoverStatus.class)));
-    }
+  private static String page(String status) throws JsonProcessingException {
+    return ReportPage.render(
+        ReportDocument.ofTest(
+            "t",
+            "uid",
+            read(SPEC, TestFailoverSpec.class),
+            read(status, TestFailoverStatus.class)));
+  }
 
-    private static <T extends Record> T read(String json, Class<T> type)
-            throws JsonProcessingException {
-        return ResourceJson.read("", ResourceJson.mapper().readTree(json.replace('\'', '"')), type);
-    }
+  private static <T extends Record> T read(String json, Class<T> type)
+      throws JsonProcessingException {
+    return ResourceJson.read("", ResourceJson.mapper().readTree(json.replace('\'', '"')), type);
+  }
 }

@@ -25,186 +25,171 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailoverRequests {
 
-    /** The timestamp in a name. Milliseconds keep requests within the same second distinct. */
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyMMdd-HHmmssSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+  /** The timestamp in a name. Milliseconds keep requests within the same second distinct. */
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyMMdd-HHmmssSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** Maximum length of the group prefix, so that a name stays within 253 characters. */
-    private static final int MAX_GROUP = 200;
+  /** Maximum length of the group prefix, so that a name stays within 253 characters. */
+  private static final int MAX_GROUP = 200;
 
-    private static final String DNS_NAME = "[a-z0-9]([-a-z0-9.]*[a-z0-9])?";
+  private static final String DNS_NAME = "[a-z0-9]([-a-z0-9.]*[a-z0-9])?";
 
-    private static final List<String> FAILOVER_FIELDS =
-            List.of(
-                    "group",
-                    "namespace",
-                    "target",
-                    "emergency",
-                    "force",
-                    "partial",
-                    "dryRun",
-                    "reason");
-    private static final List<String> RUN_FIELDS =
-            List.of("groups", "target", "emergency", "reason");
-    private static final List<String> RUN_GROUP_FIELDS =
-            List.of("group", "namespace", "force", "plan");
-    private static final List<String> TEST_FIELDS = List.of("group", "namespace", "keep");
+  private static final List<String> FAILOVER_FIELDS =
+      List.of("group", "namespace", "target", "emergency", "force", "partial", "dryRun", "reason");
+  private static final List<String> RUN_FIELDS = List.of("groups", "target", "emergency", "reason");
+  private static final List<String> RUN_GROUP_FIELDS =
+      List.of("group", "namespace", "force", "plan");
+  private static final List<String> TEST_FIELDS = List.of("group", "namespace", "keep");
 
-    /**
-     * Builds a Failover from the console's request body.
-     *
-     * @param user recorded as the requester; the API server rejects a false name
-     * @throws IllegalArgumentException if a field is missing or has the wrong type
-     */
-    static JsonObject of(JsonObject body, Optional<String> user, Instant now) {
-        requireKnown(body, FAILOVER_FIELDS);
-        String group = group(body);
-        String target = target(body);
-        boolean dryRun = flag(body, "dryRun");
-        FailoverSpec spec =
-                FailoverSpecBuilder.builder()
-                        .protectionGroup(group)
-                        .protectionGroupNamespace(text(body, "namespace"))
-                        .targetCluster(target)
-                        .failoverType(flag(body, "emergency") ? "emergency" : null)
-                        .force(flag(body, "force") ? true : null)
-                        .reason(text(body, "reason"))
-                        .dryRun(dryRun ? true : null)
-                        .partial(flag(body, "partial") ? "Allow" : null)
-                        .build();
-        return newRequest(
-                ResourceKind.FAILOVER,
-                name(group, dryRun ? "dry-run" : "failover", now),
-                user,
-                spec);
+  /**
+   * Builds a Failover from the console's request body.
+   *
+   * @param user recorded as the requester; the API server rejects a false name
+   * @throws IllegalArgumentException if a field is missing or has the wrong type
+   */
+  static JsonObject of(JsonObject body, Optional<String> user, Instant now) {
+    requireKnown(body, FAILOVER_FIELDS);
+    String group = group(body);
+    String target = target(body);
+    boolean dryRun = flag(body, "dryRun");
+    FailoverSpec spec =
+        FailoverSpecBuilder.builder()
+            .protectionGroup(group)
+            .protectionGroupNamespace(text(body, "namespace"))
+            .targetCluster(target)
+            .failoverType(flag(body, "emergency") ? "emergency" : null)
+            .force(flag(body, "force") ? true : null)
+            .reason(text(body, "reason"))
+            .dryRun(dryRun ? true : null)
+            .partial(flag(body, "partial") ? "Allow" : null)
+            .build();
+    return newRequest(
+        ResourceKind.FAILOVER, name(group, dryRun ? "dry-run" : "failover", now), user, spec);
+  }
+
+  /** The RecoveryRun that recovers the listed groups, each with its plan if it has one. */
+  static JsonObject run(JsonObject body, Optional<String> user, Instant now) {
+    requireKnown(body, RUN_FIELDS);
+    if (!(body.getValue("groups") instanceof JsonArray listed) || listed.isEmpty()) {
+      throw new IllegalArgumentException("groups must be a list of groups");
     }
-
-    /** The RecoveryRun that recovers the listed groups, each with its plan if it has one. */
-    static JsonObject run(JsonObject body, Optional<String> user, Instant now) {
-        requireKnown(body, RUN_FIELDS);
-        if (!(body.getValue("groups") instanceof JsonArray listed) || listed.isEmpty()) {
-            throw new IllegalArgumentException("groups must be a list of groups");
-        }
-        JsonArray groups = new JsonArray();
-        for (Object item : listed) {
-            if (!(item instanceof JsonObject group)) {
-                throw new IllegalArgumentException("each of groups must be an object");
-            }
-            requireKnown(group, RUN_GROUP_FIELDS);
-            JsonObject entry =
-                    JsonObject.of(
-                            "namespace",
-                            text(group, "namespace"),
-                            "name",
-                            group(group),
-                            "force",
-                            flag(group, "force"));
-            Optional.ofNullable(text(group, "plan")).ifPresent(plan -> entry.put("plan", plan));
-            groups.add(entry);
-        }
-        String type = flag(body, "emergency") ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED;
-        JsonObject spec =
-                JsonObject.of("groups", groups, "targetCluster", target(body), "type", type);
-        Optional.ofNullable(text(body, "reason")).ifPresent(reason -> spec.put("reason", reason));
-        return newRequest(ResourceKind.RECOVERY_RUN, name("site", type, now), user, spec);
+    JsonArray groups = new JsonArray();
+    for (Object item : listed) {
+      if (!(item instanceof JsonObject group)) {
+        throw new IllegalArgumentException("each of groups must be an object");
+      }
+      requireKnown(group, RUN_GROUP_FIELDS);
+      JsonObject entry =
+          JsonObject.of(
+              "namespace",
+              text(group, "namespace"),
+              "name",
+              group(group),
+              "force",
+              flag(group, "force"));
+      Optional.ofNullable(text(group, "plan")).ifPresent(plan -> entry.put("plan", plan));
+      groups.add(entry);
     }
+    String type = flag(body, "emergency") ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED;
+    JsonObject spec = JsonObject.of("groups", groups, "targetCluster", target(body), "type", type);
+    Optional.ofNullable(text(body, "reason")).ifPresent(reason -> spec.put("reason", reason));
+    return newRequest(ResourceKind.RECOVERY_RUN, name("site", type, now), user, spec);
+  }
 
-    /** The answer for a stored site recovery. */
-    static JsonObject created(JsonObject run) {
-        JsonObject metadata = run.getJsonObject("metadata");
-        JsonObject failovers = new JsonObject();
-        for (Object item : run.getJsonObject("spec").getJsonArray("groups")) {
-            if (item instanceof JsonObject group && !group.containsKey("plan")) {
-                String id = group.getString("namespace") + "/" + group.getString("name");
-                failovers.put(
-                        id, RunNames.child(metadata.getString("uid"), id.replace('/', '.'), 1));
-            }
-        }
-        return JsonObject.of("name", metadata.getString("name"), "failovers", failovers);
+  /** The answer for a stored site recovery. */
+  static JsonObject created(JsonObject run) {
+    JsonObject metadata = run.getJsonObject("metadata");
+    JsonObject failovers = new JsonObject();
+    for (Object item : run.getJsonObject("spec").getJsonArray("groups")) {
+      if (item instanceof JsonObject group && !group.containsKey("plan")) {
+        String id = group.getString("namespace") + "/" + group.getString("name");
+        failovers.put(id, RunNames.child(metadata.getString("uid"), id.replace('/', '.'), 1));
+      }
     }
+    return JsonObject.of("name", metadata.getString("name"), "failovers", failovers);
+  }
 
-    /** The TestFailover of a group; its copies are removed after the check, or kept for a day. */
-    static JsonObject test(JsonObject body, Optional<String> user, Instant now) {
-        requireKnown(body, TEST_FIELDS);
-        String group = group(body);
-        TestFailoverSpec spec =
-                TestFailoverSpecBuilder.builder()
-                        .protectionGroupRef(
-                                new TestFailoverSpec.GroupReference(group, text(body, "namespace")))
-                        .cleanupPolicy(flag(body, "keep") ? "Manual" : "Automatic")
-                        .build();
-        return newRequest(ResourceKind.TEST_FAILOVER, name(group, "test", now), user, spec);
+  /** The TestFailover of a group; its copies are removed after the check, or kept for a day. */
+  static JsonObject test(JsonObject body, Optional<String> user, Instant now) {
+    requireKnown(body, TEST_FIELDS);
+    String group = group(body);
+    TestFailoverSpec spec =
+        TestFailoverSpecBuilder.builder()
+            .protectionGroupRef(new TestFailoverSpec.GroupReference(group, text(body, "namespace")))
+            .cleanupPolicy(flag(body, "keep") ? "Manual" : "Automatic")
+            .build();
+    return newRequest(ResourceKind.TEST_FAILOVER, name(group, "test", now), user, spec);
+  }
+
+  /** Otherwise a misspelled dryRun would start a real failover. */
+  private static void requireKnown(JsonObject body, List<String> fields) {
+    for (String field : body.fieldNames()) {
+      if (!fields.contains(field)) {
+        throw new IllegalArgumentException(
+            "%.64s is an unknown field; valid fields are %s"
+                .formatted(field, String.join(", ", fields)));
+      }
     }
+  }
 
-    /** Otherwise a misspelled dryRun would start a real failover. */
-    private static void requireKnown(JsonObject body, List<String> fields) {
-        for (String field : body.fieldNames()) {
-            if (!fields.contains(field)) {
-                throw new IllegalArgumentException(
-                        "%.64s is an unknown field; valid fields are %s"
-                                .formatted(field, String.join(", ", fields)));
-            }
-        }
+  private static JsonObject newRequest(
+      ResourceKind kind, String name, Optional<String> user, Record spec) {
+    return newRequest(kind, name, user, new JsonObject(ResourceJson.write(spec).toString()));
+  }
+
+  private static JsonObject newRequest(
+      ResourceKind kind, String name, Optional<String> user, JsonObject spec) {
+    JsonObject metadata = new JsonObject().put("name", name);
+    user.ifPresent(
+        by -> metadata.put("annotations", new JsonObject().put(ApiGroups.ORDERED_BY, by)));
+    return new JsonObject()
+        .put("apiVersion", kind.apiVersion())
+        .put("kind", kind.kind())
+        .put("metadata", metadata)
+        .put("spec", spec);
+  }
+
+  private static String name(String group, String what, Instant now) {
+    String start = group.substring(0, Math.min(group.length(), MAX_GROUP));
+    return start + "-" + what + "-" + TIME.format(now);
+  }
+
+  private static String target(JsonObject body) {
+    String target = text(body, "target");
+    if (target == null || target.isEmpty()) {
+      throw new IllegalArgumentException("target must be the name of a cluster");
     }
+    return target;
+  }
 
-    private static JsonObject newRequest(
-            ResourceKind kind, String name, Optional<String> user, Record spec) {
-        return newRequest(kind, name, user, new JsonObject(ResourceJson.write(spec).toString()));
+  private static String group(JsonObject body) {
+    String group = text(body, "group");
+    if (group == null || !group.matches(DNS_NAME)) {
+      throw new IllegalArgumentException("group must be the name of a ProtectionGroup");
     }
+    return group;
+  }
 
-    private static JsonObject newRequest(
-            ResourceKind kind, String name, Optional<String> user, JsonObject spec) {
-        JsonObject metadata = new JsonObject().put("name", name);
-        user.ifPresent(
-                by -> metadata.put("annotations", new JsonObject().put(ApiGroups.ORDERED_BY, by)));
-        return new JsonObject()
-                .put("apiVersion", kind.apiVersion())
-                .put("kind", kind.kind())
-                .put("metadata", metadata)
-                .put("spec", spec);
+  /** Whether a name is one that this class gives to dry runs. */
+  static boolean isDryRun(String failover) {
+    return failover.matches(".+-dry-run-[0-9]{6}-[0-9]{9}");
+  }
+
+  private static @Nullable String text(JsonObject body, String field) {
+    Object value = body.getValue(field);
+    if (value != null && !(value instanceof String)) {
+      throw new IllegalArgumentException(field + " must be a string");
     }
+    return (String) value;
+  }
 
-    private static String name(String group, String what, Instant now) {
-        String start = group.substring(0, Math.min(group.length(), MAX_GROUP));
-        return start + "-" + what + "-" + TIME.format(now);
+  private static boolean flag(JsonObject body, String field) {
+    Object value = body.getValue(field);
+    if (value != null && !(value instanceof Boolean)) {
+      throw new IllegalArgumentException(field + " must be true or false");
     }
+    return Boolean.TRUE.equals(value);
+  }
 
-    private static String target(JsonObject body) {
-        String target = text(body, "target");
-        if (target == null || target.isEmpty()) {
-            throw new IllegalArgumentException("target must be the name of a cluster");
-        }
-        return target;
-    }
-
-    private static String group(JsonObject body) {
-        String group = text(body, "group");
-        if (group == null || !group.matches(DNS_NAME)) {
-            throw new IllegalArgumentException("group must be the name of a ProtectionGroup");
-        }
-        return group;
-    }
-
-    /** Whether a name is one that this class gives to dry runs. */
-    static boolean isDryRun(String failover) {
-        return failover.matches(".+-dry-run-[0-9]{6}-[0-9]{9}");
-    }
-
-    private static @Nullable String text(JsonObject body, String field) {
-        Object value = body.getValue(field);
-        if (value != null && !(value instanceof String)) {
-            throw new IllegalArgumentException(field + " must be a string");
-        }
-        return (String) value;
-    }
-
-    private static boolean flag(JsonObject body, String field) {
-        Object value = body.getValue(field);
-        if (value != null && !(value instanceof Boolean)) {
-            throw new IllegalArgumentException(field + " must be true or false");
-        }
-        return Boolean.TRUE.equals(value);
-    }
-
-    private FailoverRequests() {}
+  private FailoverRequests() {}
 }

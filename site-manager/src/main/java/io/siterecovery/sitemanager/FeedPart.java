@@ -13,27 +13,27 @@ import java.util.zip.Deflater;
  */
 record FeedPart(Buffer plain, Buffer packed) {
 
-    private static final int BLOCK = 16 << 10;
+  private static final int BLOCK = 16 << 10;
 
-    static FeedPart of(String text) {
-        byte[] plain = text.getBytes(StandardCharsets.UTF_8);
-        return new FeedPart(Buffer.buffer(plain), Buffer.buffer(packed(plain)));
-    }
+  static FeedPart of(String text) {
+    byte[] plain = text.getBytes(StandardCharsets.UTF_8);
+    return new FeedPart(Buffer.buffer(plain), Buffer.buffer(packed(plain)));
+  }
 
-    private static byte[] packed(byte[] plain) {
-        Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-        try {
-            deflater.setInput(plain);
-            ByteArrayOutputStream packed = new ByteArrayOutputStream();
-            byte[] block = new byte[BLOCK];
-            int length;
-            do {
-                length = deflater.deflate(block, 0, BLOCK, Deflater.SYNC_FLUSH);
-                packed.write(block, 0, length);
-            } while (length == BLOCK);
-            return packed.toByteArray();
-        } finally {
-            deflater.end();
-        }
+  private static byte[] packed(byte[] plain) {
+    Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
+    try {
+      deflater.setInput(plain);
+      ByteArrayOutputStream packed = new ByteArrayOutputStream();
+      byte[] block = new byte[BLOCK];
+      int length;
+      do {
+        length = deflater.deflate(block, 0, BLOCK, Deflater.SYNC_FLUSH);
+        packed.write(block, 0, length);
+      } while (length == BLOCK);
+      return packed.toByteArray();
+    } finally {
+      deflater.end();
     }
+  }
 }

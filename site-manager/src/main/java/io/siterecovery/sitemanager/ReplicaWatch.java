@@ -20,90 +20,90 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaWatch {
 
-    private static final long CHECK_MS = 5_000;
-    private static final long UNUSED_MS = 60_000;
+  private static final long CHECK_MS = 5_000;
+  private static final long UNUSED_MS = 60_000;
 
-    /** The API writes at least once a second. */
-    private static final long SILENT_MS = 15_000;
+  /** The API writes at least once a second. */
+  private static final long SILENT_MS = 15_000;
 
-    private static final long MAX_WAIT_SECONDS = 10;
+  private static final long MAX_WAIT_SECONDS = 10;
 
-    private final Vertx vertx;
-    private final Clock clock;
-    private final ResourceDetails details = new ResourceDetails(Set.of("Replica", "Agents"));
-    private final Promise<ResourceDetails> listed = Promise.promise();
-    private final long timer;
-    private @Nullable HttpClientRequest upstream;
-    private long usedAt;
-    private long reportedAt;
-    private boolean closed;
+  private final Vertx vertx;
+  private final Clock clock;
+  private final ResourceDetails details = new ResourceDetails(Set.of("Replica", "Agents"));
+  private final Promise<ResourceDetails> listed = Promise.promise();
+  private final long timer;
+  private @Nullable HttpClientRequest upstream;
+  private long usedAt;
+  private long reportedAt;
+  private boolean closed;
 
-    ReplicaWatch(Vertx vertx, UserClient calls, SecretText token, String deployment, Clock clock) {
-        this.vertx = vertx;
-        this.clock = clock;
-        this.usedAt = clock.millis();
-        this.reportedAt = usedAt;
-        this.timer = vertx.setPeriodic(CHECK_MS, _ -> closeIfIdle());
-        calls.stream(token, "/deployments/" + deployment + "/replicas")
-                .compose(
-                        request -> {
-                            upstream = request;
-                            return closed ? Future.failedFuture("closed") : request.send();
-                        })
-                .onComplete(this::read, _ -> close());
+  ReplicaWatch(Vertx vertx, UserClient calls, SecretText token, String deployment, Clock clock) {
+    this.vertx = vertx;
+    this.clock = clock;
+    this.usedAt = clock.millis();
+    this.reportedAt = usedAt;
+    this.timer = vertx.setPeriodic(CHECK_MS, _ -> closeIfIdle());
+    calls.stream(token, "/deployments/" + deployment + "/replicas")
+        .compose(
+            request -> {
+              upstream = request;
+              return closed ? Future.failedFuture("closed") : request.send();
+            })
+        .onComplete(this::read, _ -> close());
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Completes once the stream has listed everything. */
+  Future<ResourceDetails> details() {
+    usedAt = clock.millis();
+    return listed
+        .future()
+        .timeout(MAX_WAIT_SECONDS, TimeUnit.SECONDS)
+        .recover(
+            _ ->
+                Future.failedFuture(
+                    new RequestRefused(
+                        503, "the onboarding API has not sent the state of the replicas yet")));
+  }
+
+  private void read(HttpClientResponse response) {
+    if (response.statusCode() != 200) {
+      close();
+      return;
     }
+    RecordParser events = RecordParser.newDelimited("\n\n", this::onEvent);
+    events.maxRecordSize(ServerEvent.MAX_BYTES).exceptionHandler(_ -> close());
+    response.handler(events).exceptionHandler(_ -> close()).endHandler(_ -> close());
+  }
 
-    boolean isClosed() {
-        return closed;
+  private void onEvent(Buffer text) {
+    reportedAt = clock.millis();
+    ServerEvent event = ServerEvent.parse(text);
+    if (event.type().equals("resource")) {
+      details.apply(new JsonObject(event.data()));
+    } else if (event.type().equals("listed")) {
+      listed.tryComplete(details);
     }
+  }
 
-    /** Completes once the stream has listed everything. */
-    Future<ResourceDetails> details() {
-        usedAt = clock.millis();
-        return listed.future()
-                .timeout(MAX_WAIT_SECONDS, TimeUnit.SECONDS)
-                .recover(
-                        _ ->
-                                Future.failedFuture(
-                                        new RequestRefused(
-                                                503,
-                                                "the onboarding API has not sent the state of the replicas yet")));
+  private void closeIfIdle() {
+    if (clock.millis() - usedAt > UNUSED_MS || clock.millis() - reportedAt > SILENT_MS) {
+      close();
     }
+  }
 
-    private void read(HttpClientResponse response) {
-        if (response.statusCode() != 200) {
-            close();
-            return;
-        }
-        RecordParser events = RecordParser.newDelimited("\n\n", this::onEvent);
-        events.maxRecordSize(ServerEvent.MAX_BYTES).exceptionHandler(_ -> close());
-        response.handler(events).exceptionHandler(_ -> close()).endHandler(_ -> close());
+  private void close() {
+    closed = true;
+    vertx.cancelTimer(timer);
+    listed.tryFail("closed");
+    HttpClientRequest last = upstream;
+    upstream = null;
+    if (last != null) {
+      last.reset();
     }
-
-    private void onEvent(Buffer text) {
-        reportedAt = clock.millis();
-        ServerEvent event = ServerEvent.parse(text);
-        if (event.type().equals("resource")) {
-            details.apply(new JsonObject(event.data()));
-        } else if (event.type().equals("listed")) {
-            listed.tryComplete(details);
-        }
-    }
-
-    private void closeIfIdle() {
-        if (clock.millis() - usedAt > UNUSED_MS || clock.millis() - reportedAt > SILENT_MS) {
-            close();
-        }
-    }
-
-    private void close() {
-        closed = true;
-        vertx.cancelTimer(timer);
-        listed.tryFail("closed");
-        HttpClientRequest last = upstream;
-        upstream = null;
-        if (last != null) {
-            last.reset();
-        }
-    }
+  }
 }

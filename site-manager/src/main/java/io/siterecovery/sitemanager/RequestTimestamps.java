@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class RequestTimestamps {
 
-    private final Clock clock;
-    private final AtomicLong latest = new AtomicLong();
+  private final Clock clock;
+  private final AtomicLong latest = new AtomicLong();
 
-    RequestTimestamps(Clock clock) {
-        this.clock = clock;
-    }
+  RequestTimestamps(Clock clock) {
+    this.clock = clock;
+  }
 
-    /** The current time, or the next unused millisecond. */
-    Instant next() {
-        return Instant.ofEpochMilli(
-                latest.updateAndGet(before -> Math.max(before + 1, clock.millis())));
-    }
+  /** The current time, or the next unused millisecond. */
+  Instant next() {
+    return Instant.ofEpochMilli(
+        latest.updateAndGet(before -> Math.max(before + 1, clock.millis())));
+  }
 }

@@ -9,18 +9,18 @@ import io.vertx.core.buffer.Buffer;
  */
 record ServerEvent(String type, String data) {
 
-    static final int MAX_BYTES = 4 << 20;
+  static final int MAX_BYTES = 4 << 20;
 
-    static ServerEvent parse(Buffer event) {
-        String type = "";
-        String data = "";
-        for (String line : event.toString().split("\n", -1)) {
-            if (line.startsWith("event: ")) {
-                type = line.substring("event: ".length());
-            } else if (line.startsWith("data: ")) {
-                data = line.substring("data: ".length());
-            }
-        }
-        return new ServerEvent(type, data);
+  static ServerEvent parse(Buffer event) {
+    String type = "";
+    String data = "";
+    for (String line : event.toString().split("\n", -1)) {
+      if (line.startsWith("event: ")) {
+        type = line.substring("event: ".length());
+      } else if (line.startsWith("data: ")) {
+        data = line.substring("data: ".length());
+      }
     }
+    return new ServerEvent(type, data);
+  }
 }

@@ -15,36 +15,36 @@ import java.util.Map;
  */
 record SiteAddress(URI server, String certificateAuthority) {
 
-    static final String SETTING = "SITE_RECOVERY_SITES";
+  static final String SETTING = "SITE_RECOVERY_SITES";
 
-    /**
-     * Reads the setting, and returns the addresses by cluster ID.
-     *
-     * @throws IllegalArgumentException if it is malformed
-     */
-    static Map<String, SiteAddress> parse(String text) {
-        Map<String, SiteAddress> sites = new HashMap<>();
-        try {
-            for (Object item : text.isBlank() ? new JsonArray() : new JsonArray(text)) {
-                if (!(item instanceof JsonObject site
-                        && site.getValue("clusterId") instanceof String id
-                        && site.getValue("server") instanceof String server
-                        && server.matches("https://[^?#@\\s]+"))) {
-                    throw malformed();
-                }
-                String authority = site.getString("certificateAuthority", "");
-                sites.put(id, new SiteAddress(URI.create(server), authority));
-            }
-        } catch (DecodeException | ClassCastException e) {
-            throw malformed();
+  /**
+   * Reads the setting, and returns the addresses by cluster ID.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
+  static Map<String, SiteAddress> parse(String text) {
+    Map<String, SiteAddress> sites = new HashMap<>();
+    try {
+      for (Object item : text.isBlank() ? new JsonArray() : new JsonArray(text)) {
+        if (!(item instanceof JsonObject site
+            && site.getValue("clusterId") instanceof String id
+            && site.getValue("server") instanceof String server
+            && server.matches("https://[^?#@\\s]+"))) {
+          throw malformed();
         }
-        return Map.copyOf(sites);
+        String authority = site.getString("certificateAuthority", "");
+        sites.put(id, new SiteAddress(URI.create(server), authority));
+      }
+    } catch (DecodeException | ClassCastException e) {
+      throw malformed();
     }
+    return Map.copyOf(sites);
+  }
 
-    private static IllegalArgumentException malformed() {
-        return new IllegalArgumentException(
-                SETTING
-                        + " must be a JSON list of objects with clusterId, an https URL as server,"
-                        + " and optionally certificateAuthority");
-    }
+  private static IllegalArgumentException malformed() {
+    return new IllegalArgumentException(
+        SETTING
+            + " must be a JSON list of objects with clusterId, an https URL as server,"
+            + " and optionally certificateAuthority");
+  }
 }

@@ -32,279 +32,278 @@ import org.slf4j.LoggerFactory;
  */
 final class SiteManager extends VerticleBase {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SiteManager.class);
-    private static final int MAX_HEADER_BYTES = 32 << 10;
+  private static final Logger LOG = LoggerFactory.getLogger(SiteManager.class);
+  private static final int MAX_HEADER_BYTES = 32 << 10;
 
-    private static final String SESSION = "session";
-    private static final int MAX_PREFLIGHTS = 1_000;
+  private static final String SESSION = "session";
+  private static final int MAX_PREFLIGHTS = 1_000;
 
-    /**
-     * A cached preflight result, shared between users.
-     *
-     * @param clusters the deployment's clusters, because its name may be reused later
-     */
-    private record Preflight(long at, String clusters, JsonObject body) {
+  /**
+   * A cached preflight result, shared between users.
+   *
+   * @param clusters the deployment's clusters, because its name may be reused later
+   */
+  private record Preflight(long at, String clusters, JsonObject body) {
 
-        JsonObject shown(long now) {
-            return body.copy().put("ageMs", now - at);
-        }
+    JsonObject shown(long now) {
+      return body.copy().put("ageMs", now - at);
     }
+  }
 
-    /** Names of deployments and Failovers, so that no path of another resource can be formed. */
-    private static final String NAME = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
+  /** Names of deployments and Failovers, so that no path of another resource can be formed. */
+  private static final String NAME = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
 
-    private final SiteManagerSettings settings;
-    private final Sessions sessions = new Sessions();
-    private final Clock clock = Clock.systemUTC();
-    private final Cache<String, Preflight> preflights =
-            Caffeine.newBuilder()
-                    .maximumSize(MAX_PREFLIGHTS)
-                    .expireAfterWrite(Duration.ofMinutes(10))
-                    .executor(Runnable::run)
-                    .build();
-    private int port;
-    private List<String> served = List.of();
+  private final SiteManagerSettings settings;
+  private final Sessions sessions = new Sessions();
+  private final Clock clock = Clock.systemUTC();
+  private final Cache<String, Preflight> preflights =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_PREFLIGHTS)
+          .expireAfterWrite(Duration.ofMinutes(10))
+          .executor(Runnable::run)
+          .build();
+  private int port;
+  private List<String> served = List.of();
 
-    SiteManager(SiteManagerSettings settings) {
-        this.settings = settings;
+  SiteManager(SiteManagerSettings settings) {
+    this.settings = settings;
+  }
+
+  /** The port that the console is served on, once started. */
+  int port() {
+    return port;
+  }
+
+  /** Methods and path of each route, once started. */
+  List<String> served() {
+    return served;
+  }
+
+  @Override
+  public Future<?> start() {
+    UserClient calls = new UserClient(vertx, settings);
+    Router router = Router.router(vertx);
+    router.route().handler(PageFiles::protect);
+    router.get("/healthz").handler(context -> json(context, 200, new JsonObject()));
+    router.route("/api/*").handler(this::rejectCrossOriginWrites);
+    router.route("/api/*").handler(RequestBodies::hold);
+    LoginRoutes logins = new LoginRoutes(vertx, sessions, calls, settings.issuer());
+    logins.on(router);
+    router.route("/api/*").handler(this::authenticate);
+    router.get("/api/session").handler(context -> whoAmI(context, calls));
+    router.delete("/api/session").handler(logins::logOut);
+    routeDeployments(router, calls);
+    router.route("/api/*").failureHandler(SiteManager::failed);
+    PageFiles.serve(router);
+    router.errorHandler(
+        400, context -> refuse(context, 400, "the URL is malformed; write a literal % as %25"));
+    served =
+        router.getRoutes().stream().map(route -> route.methods() + " " + route.getPath()).toList();
+    HttpServer server = await(listen(router));
+    port = server.actualPort();
+    LOG.atInfo().addKeyValue("port", port).log("site manager started");
+    return Future.succeededFuture();
+  }
+
+  private void routeDeployments(Router router, UserClient calls) {
+    AccessReviews access = new AccessReviews(calls);
+    FeedRoutes feeds = new FeedRoutes(vertx, calls, sessions, clock);
+    ActionRoutes actions = new ActionRoutes(calls, clock);
+    SiteLogins sites = new SiteLogins(calls, access);
+    ObjectRoutes objects = new ObjectRoutes(calls, access, sites);
+    OnboardingRoutes onboarding = new OnboardingRoutes(calls, access);
+    router.get(OnboardingRoutes.PATH).handler(onboarding::list);
+    router.post(OnboardingRoutes.PATH).handler(onboarding::create);
+    for (DeploymentRoute route : DeploymentRoute.values()) {
+      Handler<RoutingContext> handler =
+          switch (route) {
+            case SHOW -> context -> deployment(context, calls, access);
+            case FOLLOW -> feeds::follow;
+            case CHECK -> context -> preflight(context, calls);
+            case ORDER -> actions::failover;
+            case RUN -> actions::run;
+            case CANCEL -> actions::cancel;
+            case FORGET -> actions::deleteDryRun;
+            case TEST -> actions::test;
+            case CLEAR -> actions::deleteTest;
+            case CORDON -> onboarding::cordon;
+            case GROUP -> feeds::group;
+            case REPLICAS -> feeds::replicas;
+            case DISKS -> feeds::disks;
+            case AGENTS -> feeds::agents;
+            case REPORT -> objects::report;
+            case TEST_REPORT -> feeds::testReport;
+            case READ -> objects::read;
+            case CREATE -> objects::create;
+            case EDIT -> objects::edit;
+            case PATCH -> objects::patch;
+            case DELETE -> objects::delete;
+            case SITE_LOGIN -> sites::logIn;
+            case ROTATE -> onboarding::rotate;
+            case REPLACE_SITE -> onboarding::replaceSite;
+            case CHANGE -> onboarding::change;
+            case REMOVE -> onboarding::remove;
+          };
+      router
+          .route(HttpMethod.valueOf(route.method()), DeploymentRoute.DEPLOYMENT + route.path())
+          .handler(handler);
     }
+  }
 
-    /** The port that the console is served on, once started. */
-    int port() {
-        return port;
+  private Future<HttpServer> listen(Router router) {
+    HttpServerOptions options =
+        new HttpServerOptions()
+            .setMaxHeaderSize(MAX_HEADER_BYTES)
+            .setCompressionSupported(true)
+            .setIdleTimeout(120);
+    Certificate files = settings.certificate();
+    if (files != null) {
+      // Browsers use HTTP/2 with TLS only. Without it, a browser has six connections.
+      new ServedCertificate(files).on(options).setUseAlpn(true);
+    } else {
+      LOG.warn("no certificate configured; tokens are sent over plain HTTP");
     }
+    Future<HttpServer> listening =
+        vertx
+            .createHttpServer(options)
+            .requestHandler(router)
+            .listen(settings.httpPort(), settings.httpHost());
+    return files == null
+        ? listening
+        : listening.onSuccess(
+            server -> new ServedCertificate(files).reloadPeriodically(vertx, server));
+  }
 
-    /** Methods and path of each route, once started. */
-    List<String> served() {
-        return served;
+  /** Rejects cross-origin writes, which would act on behalf of a logged-in user (CSRF). */
+  private void rejectCrossOriginWrites(RoutingContext context) {
+    HttpMethod method = context.request().method();
+    if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
+      context.next();
+      return;
     }
+    String origin = Objects.requireNonNullElse(context.request().getHeader("Origin"), "");
+    String own = String.valueOf(context.request().authority());
+    if (origin.equals("https://" + own) || origin.equals("http://" + own)) {
+      context.next();
+    } else {
+      refuse(context, 403, "cross-origin requests are not allowed");
+    }
+  }
 
-    @Override
-    public Future<?> start() {
-        UserClient calls = new UserClient(vertx, settings);
-        Router router = Router.router(vertx);
-        router.route().handler(PageFiles::protect);
-        router.get("/healthz").handler(context -> json(context, 200, new JsonObject()));
-        router.route("/api/*").handler(this::rejectCrossOriginWrites);
-        router.route("/api/*").handler(RequestBodies::hold);
-        LoginRoutes logins = new LoginRoutes(vertx, sessions, calls, settings.issuer());
-        logins.on(router);
-        router.route("/api/*").handler(this::authenticate);
-        router.get("/api/session").handler(context -> whoAmI(context, calls));
-        router.delete("/api/session").handler(logins::logOut);
-        routeDeployments(router, calls);
-        router.route("/api/*").failureHandler(SiteManager::failed);
-        PageFiles.serve(router);
-        router.errorHandler(
-                400,
-                context -> refuse(context, 400, "the URL is malformed; write a literal % as %25"));
-        served =
-                router.getRoutes().stream()
-                        .map(route -> route.methods() + " " + route.getPath())
-                        .toList();
-        HttpServer server = await(listen(router));
-        port = server.actualPort();
-        LOG.atInfo().addKeyValue("port", port).log("site manager started");
-        return Future.succeededFuture();
-    }
+  private void authenticate(RoutingContext context) {
+    sessions
+        .of(context.request().getCookie(Sessions.COOKIE))
+        .ifPresentOrElse(
+            session -> {
+              context.put(SESSION, session);
+              context.next();
+            },
+            () -> refuse(context, 401, "log in first"));
+  }
 
-    private void routeDeployments(Router router, UserClient calls) {
-        AccessReviews access = new AccessReviews(calls);
-        FeedRoutes feeds = new FeedRoutes(vertx, calls, sessions, clock);
-        ActionRoutes actions = new ActionRoutes(calls, clock);
-        SiteLogins sites = new SiteLogins(calls, access);
-        ObjectRoutes objects = new ObjectRoutes(calls, access, sites);
-        OnboardingRoutes onboarding = new OnboardingRoutes(calls, access);
-        router.get(OnboardingRoutes.PATH).handler(onboarding::list);
-        router.post(OnboardingRoutes.PATH).handler(onboarding::create);
-        for (DeploymentRoute route : DeploymentRoute.values()) {
-            Handler<RoutingContext> handler =
-                    switch (route) {
-                        case SHOW -> context -> deployment(context, calls, access);
-                        case FOLLOW -> feeds::follow;
-                        case CHECK -> context -> preflight(context, calls);
-                        case ORDER -> actions::failover;
-                        case RUN -> actions::run;
-                        case CANCEL -> actions::cancel;
-                        case FORGET -> actions::deleteDryRun;
-                        case TEST -> actions::test;
-                        case CLEAR -> actions::deleteTest;
-                        case CORDON -> onboarding::cordon;
-                        case GROUP -> feeds::group;
-                        case REPLICAS -> feeds::replicas;
-                        case DISKS -> feeds::disks;
-                        case AGENTS -> feeds::agents;
-                        case REPORT -> objects::report;
-                        case TEST_REPORT -> feeds::testReport;
-                        case READ -> objects::read;
-                        case CREATE -> objects::create;
-                        case EDIT -> objects::edit;
-                        case PATCH -> objects::patch;
-                        case DELETE -> objects::delete;
-                        case SITE_LOGIN -> sites::logIn;
-                        case ROTATE -> onboarding::rotate;
-                        case REPLACE_SITE -> onboarding::replaceSite;
-                        case CHANGE -> onboarding::change;
-                        case REMOVE -> onboarding::remove;
-                    };
-            router.route(
-                            HttpMethod.valueOf(route.method()),
-                            DeploymentRoute.DEPLOYMENT + route.path())
-                    .handler(handler);
-        }
-    }
+  private void whoAmI(RoutingContext context, UserClient calls) {
+    Session session = session(context);
+    JsonArray names = new JsonArray();
+    calls
+        .api(session.token(), HttpMethod.GET, OnboardingRoutes.LIST, null)
+        .orRefuse()
+        .getJsonArray("items", new JsonArray())
+        .forEach(item -> names.add(((JsonObject) item).getString("name")));
+    json(
+        context,
+        200,
+        new JsonObject()
+            .put("user", session.user())
+            .put("verified", session.name().isPresent())
+            .put("deployments", names)
+            .put("version", Release.VERSION)
+            .put("now", System.currentTimeMillis())
+            .put("mayOnboard", new AccessReviews(calls).mayOnboard(session)));
+  }
 
-    private Future<HttpServer> listen(Router router) {
-        HttpServerOptions options =
-                new HttpServerOptions()
-                        .setMaxHeaderSize(MAX_HEADER_BYTES)
-                        .setCompressionSupported(true)
-                        .setIdleTimeout(120);
-        Certificate files = settings.certificate();
-        if (files != null) {
-            // Browsers use HTTP/2 with TLS only. Without it, a browser has six connections.
-            new ServedCertificate(files).on(options).setUseAlpn(true);
-        } else {
-            LOG.warn("no certificate configured; tokens are sent over plain HTTP");
-        }
-        Future<HttpServer> listening =
-                vertx.createHttpServer(options)
-                        .requestHandler(router)
-                        .listen(settings.httpPort(), settings.httpHost());
-        return files == null
-                ? listening
-                : listening.onSuccess(
-                        server -> new ServedCertificate(files).reloadPeriodically(vertx, server));
-    }
+  /** The deployment, and the actions that this user is allowed to perform. */
+  private void deployment(RoutingContext context, UserClient calls, AccessReviews access) {
+    Session session = session(context);
+    String name = name(context, "deployment");
+    JsonObject deployment = calls.deployment(session.token(), name);
+    json(context, 200, deployment.put("may", access.shown(session, name)));
+  }
 
-    /** Rejects cross-origin writes, which would act on behalf of a logged-in user (CSRF). */
-    private void rejectCrossOriginWrites(RoutingContext context) {
-        HttpMethod method = context.request().method();
-        if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
-            context.next();
-            return;
-        }
-        String origin = Objects.requireNonNullElse(context.request().getHeader("Origin"), "");
-        String own = String.valueOf(context.request().authority());
-        if (origin.equals("https://" + own) || origin.equals("http://" + own)) {
-            context.next();
-        } else {
-            refuse(context, 403, "cross-origin requests are not allowed");
-        }
+  /**
+   * Runs the preflight checks. The result is cached for a few minutes, because it calls both
+   * clusters.
+   */
+  private void preflight(RoutingContext context, UserClient calls) {
+    Session session = session(context);
+    String name = name(context, "deployment");
+    String clusters = String.valueOf(calls.deployment(session.token(), name).getValue("clusters"));
+    Preflight known = preflights.getIfPresent(name);
+    boolean fresh = "true".equals(context.request().getParam("fresh"));
+    if (known != null && known.clusters().equals(clusters) && !fresh) {
+      json(context, 200, known.shown(clock.millis()));
+      return;
     }
+    String path = "/deployments/" + name + "/preflight";
+    JsonObject result = calls.slowApi(session.token(), HttpMethod.GET, path, null).orRefuse();
+    Preflight found = new Preflight(clock.millis(), clusters, result);
+    preflights.put(name, found);
+    json(context, 200, found.shown(found.at()));
+  }
 
-    private void authenticate(RoutingContext context) {
-        sessions.of(context.request().getCookie(Sessions.COOKIE))
-                .ifPresentOrElse(
-                        session -> {
-                            context.put(SESSION, session);
-                            context.next();
-                        },
-                        () -> refuse(context, 401, "log in first"));
-    }
+  static Session session(RoutingContext context) {
+    return Objects.requireNonNull(context.get(SESSION));
+  }
 
-    private void whoAmI(RoutingContext context, UserClient calls) {
-        Session session = session(context);
-        JsonArray names = new JsonArray();
-        calls.api(session.token(), HttpMethod.GET, OnboardingRoutes.LIST, null)
-                .orRefuse()
-                .getJsonArray("items", new JsonArray())
-                .forEach(item -> names.add(((JsonObject) item).getString("name")));
-        json(
-                context,
-                200,
-                new JsonObject()
-                        .put("user", session.user())
-                        .put("verified", session.name().isPresent())
-                        .put("deployments", names)
-                        .put("version", Release.VERSION)
-                        .put("now", System.currentTimeMillis())
-                        .put("mayOnboard", new AccessReviews(calls).mayOnboard(session)));
-    }
+  static String name(RoutingContext context, String parameter) {
+    return validName(parameter, context.pathParam(parameter));
+  }
 
-    /** The deployment, and the actions that this user is allowed to perform. */
-    private void deployment(RoutingContext context, UserClient calls, AccessReviews access) {
-        Session session = session(context);
-        String name = name(context, "deployment");
-        JsonObject deployment = calls.deployment(session.token(), name);
-        json(context, 200, deployment.put("may", access.shown(session, name)));
-    }
+  /** A query parameter that must be a name. */
+  static String parameter(RoutingContext context, String parameter) {
+    return validName(parameter, context.request().getParam(parameter));
+  }
 
-    /**
-     * Runs the preflight checks. The result is cached for a few minutes, because it calls both
-     * clusters.
-     */
-    private void preflight(RoutingContext context, UserClient calls) {
-        Session session = session(context);
-        String name = name(context, "deployment");
-        String clusters =
-                String.valueOf(calls.deployment(session.token(), name).getValue("clusters"));
-        Preflight known = preflights.getIfPresent(name);
-        boolean fresh = "true".equals(context.request().getParam("fresh"));
-        if (known != null && known.clusters().equals(clusters) && !fresh) {
-            json(context, 200, known.shown(clock.millis()));
-            return;
-        }
-        String path = "/deployments/" + name + "/preflight";
-        JsonObject result = calls.slowApi(session.token(), HttpMethod.GET, path, null).orRefuse();
-        Preflight found = new Preflight(clock.millis(), clusters, result);
-        preflights.put(name, found);
-        json(context, 200, found.shown(found.at()));
+  private static String validName(String parameter, @Nullable String name) {
+    if (name == null || !name.matches(NAME)) {
+      throw new IllegalArgumentException(
+          parameter + " must consist of at most 253 lowercase letters, digits, - and .");
     }
+    return name;
+  }
 
-    static Session session(RoutingContext context) {
-        return Objects.requireNonNull(context.get(SESSION));
-    }
+  static JsonObject body(RoutingContext context) {
+    return RequestBodies.read(context);
+  }
 
-    static String name(RoutingContext context, String parameter) {
-        return validName(parameter, context.pathParam(parameter));
+  private static void failed(RoutingContext context) {
+    Throwable cause = context.failure();
+    if (context.response().headWritten()) {
+      context.response().reset();
+    } else if (cause instanceof RequestRefused refusal) {
+      refuse(context, refusal.status(), String.valueOf(refusal.getMessage()));
+    } else if (cause instanceof IllegalArgumentException) {
+      refuse(context, 400, String.valueOf(cause.getMessage()));
+    } else if (cause instanceof io.vertx.core.json.DecodeException
+        || cause instanceof ClassCastException) {
+      refuse(context, 400, "the request body is not the expected JSON");
+    } else if (cause != null && !(cause instanceof HttpException)) {
+      LOG.atError().setCause(cause).log("request failed");
+      refuse(context, 500, "internal error; see the Site Manager log for details");
+    } else {
+      refuse(context, Math.max(400, context.statusCode()), "the request was rejected");
     }
+  }
 
-    /** A query parameter that must be a name. */
-    static String parameter(RoutingContext context, String parameter) {
-        return validName(parameter, context.request().getParam(parameter));
-    }
+  static void refuse(RoutingContext context, int status, String message) {
+    json(context, status, new JsonObject().put("message", message));
+  }
 
-    private static String validName(String parameter, @Nullable String name) {
-        if (name == null || !name.matches(NAME)) {
-            throw new IllegalArgumentException(
-                    parameter + " must consist of at most 253 lowercase letters, digits, - and .");
-        }
-        return name;
-    }
-
-    static JsonObject body(RoutingContext context) {
-        return RequestBodies.read(context);
-    }
-
-    private static void failed(RoutingContext context) {
-        Throwable cause = context.failure();
-        if (context.response().headWritten()) {
-            context.response().reset();
-        } else if (cause instanceof RequestRefused refusal) {
-            refuse(context, refusal.status(), String.valueOf(refusal.getMessage()));
-        } else if (cause instanceof IllegalArgumentException) {
-            refuse(context, 400, String.valueOf(cause.getMessage()));
-        } else if (cause instanceof io.vertx.core.json.DecodeException
-                || cause instanceof ClassCastException) {
-            refuse(context, 400, "the request body is not the expected JSON");
-        } else if (cause != null && !(cause instanceof HttpException)) {
-            LOG.atError().setCause(cause).log("request failed");
-            refuse(context, 500, "internal error; see the Site Manager log for details");
-        } else {
-            refuse(context, Math.max(400, context.statusCode()), "the request was rejected");
-        }
-    }
-
-    static void refuse(RoutingContext context, int status, String message) {
-        json(context, status, new JsonObject().put("message", message));
-    }
-
-    static void json(RoutingContext context, int status, JsonObject body) {
-        context.response()
-                .setStatusCode(status)
-                .putHeader("Content-Type", "application/json")
-                .putHeader("Cache-Control", "no-store")
-                .end(body.encode() + "\n");
-    }
+  static void json(RoutingContext context, int status, JsonObject body) {
+    context
+        .response()
+        .setStatusCode(status)
+        .putHeader("Content-Type", "application/json")
+        .putHeader("Cache-Control", "no-store")
+        .end(body.encode() + "\n");
+  }
 }

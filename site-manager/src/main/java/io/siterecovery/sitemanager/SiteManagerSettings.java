@@ -22,121 +22,119 @@ import org.jspecify.annotations.Nullable;
  * @param sites workload clusters that users can log in to, by cluster ID
  */
 record SiteManagerSettings(
-        URI api,
-        @Nullable Path apiAuthority,
-        Kubeconfig quorum,
-        String httpHost,
-        int httpPort,
-        @Nullable Certificate certificate,
-        OidcLogin.@Nullable Issuer issuer,
-        Map<String, SiteAddress> sites) {
+    URI api,
+    @Nullable Path apiAuthority,
+    Kubeconfig quorum,
+    String httpHost,
+    int httpPort,
+    @Nullable Certificate certificate,
+    OidcLogin.@Nullable Issuer issuer,
+    Map<String, SiteAddress> sites) {
 
-    static final String API_URL = "SITE_RECOVERY_API_URL";
-    static final String API_CA_FILE = "SITE_RECOVERY_API_CA_FILE";
-    private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
+  static final String API_URL = "SITE_RECOVERY_API_URL";
+  static final String API_CA_FILE = "SITE_RECOVERY_API_CA_FILE";
+  private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-    /**
-     * Reads the environment.
-     *
-     * @throws IllegalArgumentException if a setting is missing or wrong; the message names it
-     */
-    static SiteManagerSettings load(Map<String, String> environment)
-            throws IOException, Kubeconfig.Refused {
-        String kubeconfig = text(environment, Setting.QUORUM_KUBECONFIG);
-        if (kubeconfig.isEmpty() && !environment.containsKey("KUBERNETES_SERVICE_HOST")) {
-            throw new IllegalArgumentException(
-                    Setting.QUORUM_KUBECONFIG.environmentVariable() + " is required");
-        }
-        Path quorum = Path.of(kubeconfig.isEmpty() ? POD_ACCOUNT : kubeconfig);
-        return new SiteManagerSettings(
-                api(environment.getOrDefault(API_URL, "")),
-                file(environment.getOrDefault(API_CA_FILE, "")),
-                QuorumAccess.read(quorum, environment),
-                text(environment, Setting.HTTP_HOST),
-                port(text(environment, Setting.HTTP_PORT)),
-                certificate(
-                        file(text(environment, Setting.HTTP_CERTIFICATE_FILE)),
-                        file(text(environment, Setting.HTTP_KEY_FILE))),
-                issuer(environment),
-                SiteAddress.parse(environment.getOrDefault(SiteAddress.SETTING, "")));
+  /**
+   * Reads the environment.
+   *
+   * @throws IllegalArgumentException if a setting is missing or wrong; the message names it
+   */
+  static SiteManagerSettings load(Map<String, String> environment)
+      throws IOException, Kubeconfig.Refused {
+    String kubeconfig = text(environment, Setting.QUORUM_KUBECONFIG);
+    if (kubeconfig.isEmpty() && !environment.containsKey("KUBERNETES_SERVICE_HOST")) {
+      throw new IllegalArgumentException(
+          Setting.QUORUM_KUBECONFIG.environmentVariable() + " is required");
     }
+    Path quorum = Path.of(kubeconfig.isEmpty() ? POD_ACCOUNT : kubeconfig);
+    return new SiteManagerSettings(
+        api(environment.getOrDefault(API_URL, "")),
+        file(environment.getOrDefault(API_CA_FILE, "")),
+        QuorumAccess.read(quorum, environment),
+        text(environment, Setting.HTTP_HOST),
+        port(text(environment, Setting.HTTP_PORT)),
+        certificate(
+            file(text(environment, Setting.HTTP_CERTIFICATE_FILE)),
+            file(text(environment, Setting.HTTP_KEY_FILE))),
+        issuer(environment),
+        SiteAddress.parse(environment.getOrDefault(SiteAddress.SETTING, "")));
+  }
 
-    private static OidcLogin.@Nullable Issuer issuer(Map<String, String> environment) {
-        String address = environment.getOrDefault("SITE_RECOVERY_OIDC_ISSUER", "").strip();
-        if (address.isEmpty()) {
-            return null;
-        }
-        String client = environment.getOrDefault("SITE_RECOVERY_OIDC_CLIENT_ID", "").strip();
-        if (!address.matches("https?://[^?#@\\s]+") || client.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "SITE_RECOVERY_OIDC_ISSUER must be the issuer's URL, and"
-                            + " SITE_RECOVERY_OIDC_CLIENT_ID must be set with it");
-        }
-        String secret = environment.getOrDefault("SITE_RECOVERY_OIDC_CLIENT_SECRET", "").strip();
-        return new OidcLogin.Issuer(
-                URI.create(address),
-                client,
-                secret.isEmpty() ? null : SecretText.of(secret),
-                environment.getOrDefault("SITE_RECOVERY_OIDC_SCOPES", "openid profile email"),
-                file(environment.getOrDefault("SITE_RECOVERY_OIDC_CA_FILE", "")),
-                proxy(environment.getOrDefault("SITE_RECOVERY_OIDC_PROXY", "").strip()));
+  private static OidcLogin.@Nullable Issuer issuer(Map<String, String> environment) {
+    String address = environment.getOrDefault("SITE_RECOVERY_OIDC_ISSUER", "").strip();
+    if (address.isEmpty()) {
+      return null;
     }
+    String client = environment.getOrDefault("SITE_RECOVERY_OIDC_CLIENT_ID", "").strip();
+    if (!address.matches("https?://[^?#@\\s]+") || client.isEmpty()) {
+      throw new IllegalArgumentException(
+          "SITE_RECOVERY_OIDC_ISSUER must be the issuer's URL, and"
+              + " SITE_RECOVERY_OIDC_CLIENT_ID must be set with it");
+    }
+    String secret = environment.getOrDefault("SITE_RECOVERY_OIDC_CLIENT_SECRET", "").strip();
+    return new OidcLogin.Issuer(
+        URI.create(address),
+        client,
+        secret.isEmpty() ? null : SecretText.of(secret),
+        environment.getOrDefault("SITE_RECOVERY_OIDC_SCOPES", "openid profile email"),
+        file(environment.getOrDefault("SITE_RECOVERY_OIDC_CA_FILE", "")),
+        proxy(environment.getOrDefault("SITE_RECOVERY_OIDC_PROXY", "").strip()));
+  }
 
-    static @Nullable URI proxy(String text) {
-        if (text.isEmpty()) {
-            return null;
-        }
-        URI proxy =
-                text.matches("http://([-.\\w]+|\\[[\\p{XDigit}:]+]):\\d{1,5}/?")
-                        ? URI.create(text)
-                        : null;
-        if (proxy == null || proxy.getPort() < 1 || proxy.getPort() > 65_535) {
-            // The value is not repeated, because it may contain a password.
-            throw new IllegalArgumentException(
-                    "SITE_RECOVERY_OIDC_PROXY must have the form http://HOST:PORT, without a user or password");
-        }
-        return proxy;
+  static @Nullable URI proxy(String text) {
+    if (text.isEmpty()) {
+      return null;
     }
+    URI proxy =
+        text.matches("http://([-.\\w]+|\\[[\\p{XDigit}:]+]):\\d{1,5}/?") ? URI.create(text) : null;
+    if (proxy == null || proxy.getPort() < 1 || proxy.getPort() > 65_535) {
+      // The value is not repeated, because it may contain a password.
+      throw new IllegalArgumentException(
+          "SITE_RECOVERY_OIDC_PROXY must have the form http://HOST:PORT, without a user or password");
+    }
+    return proxy;
+  }
 
-    private static URI api(String text) {
-        if (!text.matches("https?://[^/?#@\\s]+/?")) {
-            throw new IllegalArgumentException(
-                    API_URL
-                            + " is required: set it to the onboarding API's URL, for example https://tenant-manager:8080");
-        }
-        return URI.create(text.replaceFirst("/$", ""));
+  private static URI api(String text) {
+    if (!text.matches("https?://[^/?#@\\s]+/?")) {
+      throw new IllegalArgumentException(
+          API_URL
+              + " is required: set it to the onboarding API's URL, for example https://tenant-manager:8080");
     }
+    return URI.create(text.replaceFirst("/$", ""));
+  }
 
-    private static int port(String text) {
-        if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > 65_535) {
-            throw new IllegalArgumentException(
-                    Setting.HTTP_PORT.environmentVariable() + " must be a number from 0 to 65535");
-        }
-        return Integer.parseInt(text);
+  private static int port(String text) {
+    if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > 65_535) {
+      throw new IllegalArgumentException(
+          Setting.HTTP_PORT.environmentVariable() + " must be a number from 0 to 65535");
     }
+    return Integer.parseInt(text);
+  }
 
-    private static @Nullable Certificate certificate(@Nullable Path chain, @Nullable Path key) {
-        if (chain != null && key != null) {
-            return new Certificate(chain, key);
-        }
-        if (chain != null || key != null) {
-            throw new IllegalArgumentException(
-                    Setting.HTTP_CERTIFICATE_FILE.environmentVariable()
-                            + " and "
-                            + Setting.HTTP_KEY_FILE.environmentVariable()
-                            + " must be set together");
-        }
-        return null;
+  private static @Nullable Certificate certificate(@Nullable Path chain, @Nullable Path key) {
+    if (chain != null && key != null) {
+      return new Certificate(chain, key);
     }
+    if (chain != null || key != null) {
+      throw new IllegalArgumentException(
+          Setting.HTTP_CERTIFICATE_FILE.environmentVariable()
+              + " and "
+              + Setting.HTTP_KEY_FILE.environmentVariable()
+              + " must be set together");
+    }
+    return null;
+  }
 
-    private static @Nullable Path file(String text) {
-        return text.isEmpty() ? null : Path.of(text);
-    }
+  private static @Nullable Path file(String text) {
+    return text.isEmpty() ? null : Path.of(text);
+  }
 
-    private static String text(Map<String, String> environment, Setting setting) {
-        String otherwise = setting.defaultValue();
-        return environment
-                .getOrDefault(setting.environmentVariable(), otherwise == null ? "" : otherwise)
-                .strip();
-    }
+  private static String text(Map<String, String> environment, Setting setting) {
+    String otherwise = setting.defaultValue();
+    return environment
+        .getOrDefault(setting.environmentVariable(), otherwise == null ? "" : otherwise)
+        .strip();
+  }
 }

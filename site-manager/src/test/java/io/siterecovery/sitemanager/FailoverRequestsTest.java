@@ -15,142 +15,132 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FailoverRequestsTest {
 
-    private static final Instant NOW = Instant.parse("2026-12-21T12:00:00.123Z");
+  private static final Instant NOW = Instant.parse("2026-12-21T12:00:00.123Z");
 
-    @Test
-    void a_planned_move_says_no_more_than_was_asked() {
-        JsonObject request =
-                FailoverRequests.of(
-                        new JsonObject(
-                                "{\"group\":\"web\",\"namespace\":\"shop\",\"target\":\"dr\"}"),
-                        Optional.of("ada"),
-                        NOW);
-        assertThat(request.getJsonObject("metadata").getString("name"))
-                .isEqualTo("web-failover-261221-120000123");
-        assertThat(request.getJsonObject("metadata").getJsonObject("annotations"))
-                .isEqualTo(new JsonObject().put("siterecovery.trilio.io/ordered-by", "ada"));
-        assertThat(request.getJsonObject("spec"))
-                .isEqualTo(
-                        new JsonObject()
-                                .put("protectionGroup", "web")
-                                .put("protectionGroupNamespace", "shop")
-                                .put("targetCluster", "dr"));
-    }
+  @Test
+  void a_planned_move_says_no_more_than_was_asked() {
+    JsonObject request =
+        FailoverRequests.of(
+            new JsonObject("{\"group\":\"web\",\"namespace\":\"shop\",\"target\":\"dr\"}"),
+            Optional.of("ada"),
+            NOW);
+    assertThat(request.getJsonObject("metadata").getString("name"))
+        .isEqualTo("web-failover-261221-120000123");
+    assertThat(request.getJsonObject("metadata").getJsonObject("annotations"))
+        .isEqualTo(new JsonObject().put("siterecovery.trilio.io/ordered-by", "ada"));
+    assertThat(request.getJsonObject("spec"))
+        .isEqualTo(
+            new JsonObject()
+                .put("protectionGroup", "web")
+                .put("protectionGroupNamespace", "shop")
+                .put("targetCluster", "dr"));
+  }
 
-    @Test
-    void a_run_passes_on_each_plan_and_returns_the_failovers_of_the_other_groups() {
-        String body =
-                """
+  @Test
+  void a_run_passes_on_each_plan_and_returns_the_failovers_of_the_other_groups() {
+    String body =
+        """
         {"target": "dr", "groups": [
           {"group": "db", "namespace": "shop", "plan": "store"}, {"group": "web", "namespace": "shop"}]}""";
-        JsonObject run = FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW);
-        assertThat(run.encode()).contains("\"plan\":\"store\"");
-        run.getJsonObject("metadata").put("uid", "01234567-89ab-cdef");
-        assertThat(FailoverRequests.created(run).getJsonObject("failovers"))
-                .isEqualTo(JsonObject.of("shop/web", "run-0123456789ab-shop.web-1"));
-    }
+    JsonObject run = FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW);
+    assertThat(run.encode()).contains("\"plan\":\"store\"");
+    run.getJsonObject("metadata").put("uid", "01234567-89ab-cdef");
+    assertThat(FailoverRequests.created(run).getJsonObject("failovers"))
+        .isEqualTo(JsonObject.of("shop/web", "run-0123456789ab-shop.web-1"));
+  }
 
-    @Test
-    void a_run_forces_only_the_groups_that_ask_for_it_and_refuses_unknown_fields() {
-        String body =
+  @Test
+  void a_run_forces_only_the_groups_that_ask_for_it_and_refuses_unknown_fields() {
+    String body =
+        """
+        {"target": "dr", "emergency": true, "groups": [
+          {"group": "db", "namespace": "shop", "force": true}, {"group": "web", "namespace": "shop"}]}""";
+    assertThat(
+            FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW).getJsonObject("spec"))
+        .isEqualTo(
+            new JsonObject(
                 """
-                {"target": "dr", "emergency": true, "groups": [
-                  {"group": "db", "namespace": "shop", "force": true}, {"group": "web", "namespace": "shop"}]}""";
-        assertThat(
-                        FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW)
-                                .getJsonObject("spec"))
-                .isEqualTo(
-                        new JsonObject(
-                                """
-                        {"targetCluster": "dr", "type": "emergency", "groups": [
-                          {"namespace": "shop", "name": "db", "force": true}, {"namespace": "shop", "name": "web", "force": false}]}"""));
-        assertThatThrownBy(
-                        () ->
-                                FailoverRequests.run(
-                                        new JsonObject(body.replace("emergency", "dryRun")),
-                                        Optional.empty(),
-                                        NOW))
-                .hasMessageContaining("dryRun is an unknown field");
-    }
+                {"targetCluster": "dr", "type": "emergency", "groups": [
+                  {"namespace": "shop", "name": "db", "force": true}, {"namespace": "shop", "name": "web", "force": false}]}"""));
+    assertThatThrownBy(
+            () ->
+                FailoverRequests.run(
+                    new JsonObject(body.replace("emergency", "dryRun")), Optional.empty(), NOW))
+        .hasMessageContaining("dryRun is an unknown field");
+  }
 
-    @Test
-    void a_test_failover_records_its_requester() {
-        JsonObject test =
-                FailoverRequests.test(
-                        new JsonObject("{\"group\":\"web\",\"namespace\":\"shop\"}"),
-                        Optional.of("ada"),
-                        NOW);
-        assertThat(test.getString("kind")).isEqualTo("TestFailover");
-        assertThat(test.getJsonObject("metadata"))
-                .isEqualTo(
-                        new JsonObject()
-                                .put("name", "web-test-261221-120000123")
-                                .put(
-                                        "annotations",
-                                        new JsonObject()
-                                                .put("siterecovery.trilio.io/ordered-by", "ada")));
-    }
+  @Test
+  void a_test_failover_records_its_requester() {
+    JsonObject test =
+        FailoverRequests.test(
+            new JsonObject("{\"group\":\"web\",\"namespace\":\"shop\"}"), Optional.of("ada"), NOW);
+    assertThat(test.getString("kind")).isEqualTo("TestFailover");
+    assertThat(test.getJsonObject("metadata"))
+        .isEqualTo(
+            new JsonObject()
+                .put("name", "web-test-261221-120000123")
+                .put(
+                    "annotations",
+                    new JsonObject().put("siterecovery.trilio.io/ordered-by", "ada")));
+  }
 
-    @Test
-    void groups_with_the_same_name_can_fail_over_at_the_same_moment() {
-        RequestTimestamps times = new RequestTimestamps(Clock.fixed(NOW, ZoneOffset.UTC));
-        assertThat(List.of("shop", "bank", "mail"))
-                .extracting(namespace -> failover(namespace, times.next()))
-                .containsExactly(
-                        "web-failover-261221-120000123",
-                        "web-failover-261221-120000124",
-                        "web-failover-261221-120000125");
-    }
+  @Test
+  void groups_with_the_same_name_can_fail_over_at_the_same_moment() {
+    RequestTimestamps times = new RequestTimestamps(Clock.fixed(NOW, ZoneOffset.UTC));
+    assertThat(List.of("shop", "bank", "mail"))
+        .extracting(namespace -> failover(namespace, times.next()))
+        .containsExactly(
+            "web-failover-261221-120000123",
+            "web-failover-261221-120000124",
+            "web-failover-261221-120000125");
+  }
 
-    private static String failover(String namespace, Instant at) {
-        JsonObject body =
-                new JsonObject()
-                        .put("group", "web")
-                        .put("namespace", namespace)
-                        .put("target", "dr");
-        return FailoverRequests.of(body, Optional.empty(), at)
-                .getJsonObject("metadata")
-                .getString("name");
-    }
+  private static String failover(String namespace, Instant at) {
+    JsonObject body =
+        new JsonObject().put("group", "web").put("namespace", namespace).put("target", "dr");
+    return FailoverRequests.of(body, Optional.empty(), at)
+        .getJsonObject("metadata")
+        .getString("name");
+  }
 
-    @Test
-    void force_and_emergency_are_passed_on_as_given() {
-        JsonObject spec =
-                FailoverRequests.of(
-                                new JsonObject(
-                                        "{\"group\":\"web\",\"target\":\"dr\",\"emergency\":true,"
-                                                + "\"force\":true,\"reason\":\"=1+1 \\\"fire\\\"\"}"),
-                                Optional.empty(),
-                                NOW)
-                        .getJsonObject("spec");
-        assertThat(spec.getString("failoverType")).isEqualTo("emergency");
-        assertThat(spec.getBoolean("force")).isTrue();
-        assertThat(spec.getString("reason")).isEqualTo("=1+1 \"fire\"");
-    }
+  @Test
+  void force_and_emergency_are_passed_on_as_given() {
+    JsonObject spec =
+        FailoverRequests.of(
+                new JsonObject(
+                    "{\"group\":\"web\",\"target\":\"dr\",\"emergency\":true,"
+                        + "\"force\":true,\"reason\":\"=1+1 \\\"fire\\\"\"}"),
+                Optional.empty(),
+                NOW)
+            .getJsonObject("spec");
+    assertThat(spec.getString("failoverType")).isEqualTo("emergency");
+    assertThat(spec.getBoolean("force")).isTrue();
+    assertThat(spec.getString("reason")).isEqualTo("=1+1 \"fire\"");
+  }
 
-    @Test
-    void only_dry_runs_created_by_the_console_can_be_deleted() {
-        JsonObject body = new JsonObject("{\"group\":\"web\",\"target\":\"dr\",\"dryRun\":true}");
-        String dryRun =
-                FailoverRequests.of(body, Optional.empty(), NOW)
-                        .getJsonObject("metadata")
-                        .getString("name");
-        assertThat(FailoverRequests.isDryRun(dryRun)).isTrue();
-        assertThat(FailoverRequests.isDryRun("web-failover-261221-120000123")).isFalse();
-    }
+  @Test
+  void only_dry_runs_created_by_the_console_can_be_deleted() {
+    JsonObject body = new JsonObject("{\"group\":\"web\",\"target\":\"dr\",\"dryRun\":true}");
+    String dryRun =
+        FailoverRequests.of(body, Optional.empty(), NOW)
+            .getJsonObject("metadata")
+            .getString("name");
+    assertThat(FailoverRequests.isDryRun(dryRun)).isTrue();
+    assertThat(FailoverRequests.isDryRun("web-failover-261221-120000123")).isFalse();
+  }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{}",
-                "{\"group\":\"web\"}",
-                "{\"group\":\"web\",\"target\":\"dr\",\"dryrun\":true}",
-                "{\"group\":7,\"target\":\"dr\"}",
-                "{\"group\":\"../x\",\"target\":\"dr\"}",
-                "{\"group\":\"web\",\"target\":\"dr\",\"force\":\"yes\"}"
-            })
-    void an_invalid_request_body_is_rejected(String body) {
-        assertThatThrownBy(() -> FailoverRequests.of(new JsonObject(body), Optional.empty(), NOW))
-                .isInstanceOf(IllegalArgumentException.class);
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{\"group\":\"web\"}",
+        "{\"group\":\"web\",\"target\":\"dr\",\"dryrun\":true}",
+        "{\"group\":7,\"target\":\"dr\"}",
+        "{\"group\":\"../x\",\"target\":\"dr\"}",
+        "{\"group\":\"web\",\"target\":\"dr\",\"force\":\"yes\"}"
+      })
+  void an_invalid_request_body_is_rejected(String body) {
+    assertThatThrownBy(() -> FailoverRequests.of(new JsonObject(body), Optional.empty(), NOW))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
 }

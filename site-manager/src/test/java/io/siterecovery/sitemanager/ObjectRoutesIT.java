@@ -27,178 +27,172 @@ import org.junit.jupiter.api.Test;
 /** Writes of groups: which token goes to which cluster, and what an edit may overwrite. */
 class ObjectRoutesIT {
 
-    private static final String GROUPS = "/api/deployments/prod/objects/protectiongroups";
-    private static final String DEPLOYMENT =
-            """
-            {"clusters": {"primary": {"name": "east", "clusterId": "id-east"},
-                          "dr": {"name": "west", "clusterId": "id-west"}}}""";
-    private static final String STORED =
-            """
-            {"metadata": {"uid": "u", "generation": 2, "resourceVersion": "7",
-                          "labels": {"tier": "web"}}, "spec": {"priority": 3}}""";
+  private static final String GROUPS = "/api/deployments/prod/objects/protectiongroups";
+  private static final String DEPLOYMENT =
+      """
+      {"clusters": {"primary": {"name": "east", "clusterId": "id-east"},
+                    "dr": {"name": "west", "clusterId": "id-west"}}}""";
+  private static final String STORED =
+      """
+      {"metadata": {"uid": "u", "generation": 2, "resourceVersion": "7",
+                    "labels": {"tier": "web"}}, "spec": {"priority": 3}}""";
 
-    private record Call(String server, String method, String token, String body) {}
+  private record Call(String server, String method, String token, String body) {}
 
-    private final Vertx vertx = Vertx.vertx();
-    private final HttpClient http = HttpClient.newHttpClient();
-    private final List<Call> calls = new CopyOnWriteArrayList<>();
-    private String url = "";
+  private final Vertx vertx = Vertx.vertx();
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<Call> calls = new CopyOnWriteArrayList<>();
+  private String url = "";
 
-    @BeforeEach
-    void start() throws Exception {
-        int port =
-                vertx.createHttpServer()
-                        .requestHandler(this::answer)
-                        .listen(0, "127.0.0.1")
-                        .await(20, TimeUnit.SECONDS)
-                        .actualPort();
-        URI address = URI.create("http://127.0.0.1:" + port);
-        Kubeconfig quorum =
-                new Kubeconfig(
-                        address.resolve("/quorum/"),
-                        "",
-                        new Kubeconfig.Credential.Token(SecretText.of("unused")));
-        Map<String, SiteAddress> sites =
-                Map.of("id-east", new SiteAddress(address.resolve("/east/"), ""));
-        SiteManager manager =
-                new SiteManager(
-                        new SiteManagerSettings(
-                                address, null, quorum, "127.0.0.1", 0, null, null, sites));
-        vertx.deployVerticle(
-                        manager,
-                        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
-                .await(20, TimeUnit.SECONDS);
-        url = "http://127.0.0.1:" + manager.port();
+  @BeforeEach
+  void start() throws Exception {
+    int port =
+        vertx
+            .createHttpServer()
+            .requestHandler(this::answer)
+            .listen(0, "127.0.0.1")
+            .await(20, TimeUnit.SECONDS)
+            .actualPort();
+    URI address = URI.create("http://127.0.0.1:" + port);
+    Kubeconfig quorum =
+        new Kubeconfig(
+            address.resolve("/quorum/"),
+            "",
+            new Kubeconfig.Credential.Token(SecretText.of("unused")));
+    Map<String, SiteAddress> sites =
+        Map.of("id-east", new SiteAddress(address.resolve("/east/"), ""));
+    SiteManager manager =
+        new SiteManager(
+            new SiteManagerSettings(address, null, quorum, "127.0.0.1", 0, null, null, sites));
+    vertx
+        .deployVerticle(
+            manager, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+        .await(20, TimeUnit.SECONDS);
+    url = "http://127.0.0.1:" + manager.port();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    vertx.close().await(20, TimeUnit.SECONDS);
+  }
+
+  /** Plays the onboarding API, the quorum cluster and the site east. */
+  private void answer(HttpServerRequest request) {
+    String path = String.valueOf(request.path());
+    String token = String.valueOf(request.getHeader("Authorization")).replace("Bearer ", "");
+    request
+        .body()
+        .onSuccess(
+            body -> {
+              calls.add(
+                  new Call(
+                      path.split("/", -1)[1], request.method().name(), token, body.toString()));
+              if (token.equals("expired")) {
+                request.response().setStatusCode(401).end("{}");
+              } else if (path.endsWith("accessreviews")) {
+                request.response().end("{\"status\": {\"allowed\": true}}");
+              } else {
+                request.response().end(path.endsWith("/prod") ? DEPLOYMENT : STORED);
+              }
+            });
+  }
+
+  @Test
+  void a_site_gets_only_the_token_that_the_same_user_entered_for_it() throws Exception {
+    String ada = logIn("ada-quorum");
+    String atEast = GROUPS + "?site=east&namespace=shop";
+    assertThat(send("POST", atEast, "{}", ada).statusCode()).isEqualTo(428);
+
+    assertThat(logInAtSite("east", "ada-east", ada)).isEqualTo(200);
+    assertThat(send("POST", atEast, "{}", ada).statusCode()).isEqualTo(201);
+    assertThat(send("POST", atEast, "{}", logIn("bob-quorum")).statusCode()).isEqualTo(428);
+
+    assertThat(calls)
+        .allSatisfy(
+            call ->
+                assertThat(call.server().equals("east"))
+                    .isEqualTo(call.token().equals("ada-east")));
+  }
+
+  @Test
+  void a_token_that_a_site_rejects_does_not_end_the_session() throws Exception {
+    String ada = logIn("ada-quorum");
+
+    assertThat(logInAtSite("east", "expired", ada)).isEqualTo(428);
+    assertThat(send("POST", GROUPS, "{}", ada).statusCode()).isEqualTo(201);
+  }
+
+  @Test
+  void a_token_for_a_site_without_a_configured_address_is_sent_nowhere() throws Exception {
+    String ada = logIn("ada-quorum");
+
+    assertThat(logInAtSite("west", "ada-west", ada)).isEqualTo(501);
+    assertThat(logInAtSite("north", "ada-west", ada)).isEqualTo(404);
+    assertThat(calls).extracting(Call::token).containsOnly("ada-quorum");
+  }
+
+  @Test
+  void an_edit_replaces_only_the_spec_and_only_of_the_version_that_the_user_saw() throws Exception {
+    String ada = logIn("ada-quorum");
+    String edit =
+        "{\"metadata\": {\"uid\": \"%s\", \"generation\": %d}, \"spec\": {\"priority\": 1}}";
+
+    assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 1), ada).statusCode())
+        .isEqualTo(409);
+    assertThat(send("PUT", GROUPS + "/web", edit.formatted("other", 2), ada).statusCode())
+        .isEqualTo(409);
+    assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 2), ada).statusCode())
+        .isEqualTo(200);
+
+    assertThat(calls)
+        .filteredOn(call -> call.method().equals("PUT"))
+        .extracting(call -> new JsonObject(call.body()).encode())
+        .containsExactly(new JsonObject(STORED).put("spec", JsonObject.of("priority", 1)).encode());
+  }
+
+  @Test
+  void history_and_other_kinds_cannot_be_deleted() throws Exception {
+    String ada = logIn("ada-quorum");
+
+    for (String kind : List.of("failovers", "recoveryruns", "groupownerships", "secrets")) {
+      String path = "/api/deployments/prod/objects/" + kind + "/x?uid=u";
+      assertThat(send("DELETE", path, "", ada).statusCode()).as(kind).isEqualTo(400);
     }
+    assertThat(calls).extracting(Call::method).doesNotContain("DELETE");
+  }
 
-    @AfterEach
-    void stop() throws Exception {
-        vertx.close().await(20, TimeUnit.SECONDS);
+  @Test
+  void the_address_of_a_site_must_use_https() {
+    String setting = "[{\"clusterId\": \"a\", \"server\": \"%s://east.example:6443\"}]";
+
+    assertThat(SiteAddress.parse(setting.formatted("https"))).containsOnlyKeys("a");
+    for (String wrong : List.of(setting.formatted("http"), "{}", "[1]", "east")) {
+      assertThatThrownBy(() -> SiteAddress.parse(wrong)).hasMessageContaining(SiteAddress.SETTING);
     }
+  }
 
-    /** Plays the onboarding API, the quorum cluster and the site east. */
-    private void answer(HttpServerRequest request) {
-        String path = String.valueOf(request.path());
-        String token = String.valueOf(request.getHeader("Authorization")).replace("Bearer ", "");
-        request.body()
-                .onSuccess(
-                        body -> {
-                            calls.add(
-                                    new Call(
-                                            path.split("/", -1)[1],
-                                            request.method().name(),
-                                            token,
-                                            body.toString()));
-                            if (token.equals("expired")) {
-                                request.response().setStatusCode(401).end("{}");
-                            } else if (path.endsWith("accessreviews")) {
-                                request.response().end("{\"status\": {\"allowed\": true}}");
-                            } else {
-                                request.response()
-                                        .end(path.endsWith("/prod") ? DEPLOYMENT : STORED);
-                            }
-                        });
-    }
+  private int logInAtSite(String site, String token, String cookie) throws Exception {
+    String body = JsonObject.of("token", token).encode();
+    return send("POST", "/api/deployments/prod/sites/" + site + "/session", body, cookie)
+        .statusCode();
+  }
 
-    @Test
-    void a_site_gets_only_the_token_that_the_same_user_entered_for_it() throws Exception {
-        String ada = logIn("ada-quorum");
-        String atEast = GROUPS + "?site=east&namespace=shop";
-        assertThat(send("POST", atEast, "{}", ada).statusCode()).isEqualTo(428);
+  private String logIn(String token) throws Exception {
+    return send("POST", "/api/session", JsonObject.of("token", token).encode(), "none=")
+        .headers()
+        .firstValue("Set-Cookie")
+        .orElseThrow()
+        .replaceFirst(";.*", "");
+  }
 
-        assertThat(logInAtSite("east", "ada-east", ada)).isEqualTo(200);
-        assertThat(send("POST", atEast, "{}", ada).statusCode()).isEqualTo(201);
-        assertThat(send("POST", atEast, "{}", logIn("bob-quorum")).statusCode()).isEqualTo(428);
-
-        assertThat(calls)
-                .allSatisfy(
-                        call ->
-                                assertThat(call.server().equals("east"))
-                                        .isEqualTo(call.token().equals("ada-east")));
-    }
-
-    @Test
-    void a_token_that_a_site_rejects_does_not_end_the_session() throws Exception {
-        String ada = logIn("ada-quorum");
-
-        assertThat(logInAtSite("east", "expired", ada)).isEqualTo(428);
-        assertThat(send("POST", GROUPS, "{}", ada).statusCode()).isEqualTo(201);
-    }
-
-    @Test
-    void a_token_for_a_site_without_a_configured_address_is_sent_nowhere() throws Exception {
-        String ada = logIn("ada-quorum");
-
-        assertThat(logInAtSite("west", "ada-west", ada)).isEqualTo(501);
-        assertThat(logInAtSite("north", "ada-west", ada)).isEqualTo(404);
-        assertThat(calls).extracting(Call::token).containsOnly("ada-quorum");
-    }
-
-    @Test
-    void an_edit_replaces_only_the_spec_and_only_of_the_version_that_the_user_saw()
-            throws Exception {
-        String ada = logIn("ada-quorum");
-        String edit =
-                "{\"metadata\": {\"uid\": \"%s\", \"generation\": %d}, \"spec\": {\"priority\": 1}}";
-
-        assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 1), ada).statusCode())
-                .isEqualTo(409);
-        assertThat(send("PUT", GROUPS + "/web", edit.formatted("other", 2), ada).statusCode())
-                .isEqualTo(409);
-        assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 2), ada).statusCode())
-                .isEqualTo(200);
-
-        assertThat(calls)
-                .filteredOn(call -> call.method().equals("PUT"))
-                .extracting(call -> new JsonObject(call.body()).encode())
-                .containsExactly(
-                        new JsonObject(STORED).put("spec", JsonObject.of("priority", 1)).encode());
-    }
-
-    @Test
-    void history_and_other_kinds_cannot_be_deleted() throws Exception {
-        String ada = logIn("ada-quorum");
-
-        for (String kind : List.of("failovers", "recoveryruns", "groupownerships", "secrets")) {
-            String path = "/api/deployments/prod/objects/" + kind + "/x?uid=u";
-            assertThat(send("DELETE", path, "", ada).statusCode()).as(kind).isEqualTo(400);
-        }
-        assertThat(calls).extracting(Call::method).doesNotContain("DELETE");
-    }
-
-    @Test
-    void the_address_of_a_site_must_use_https() {
-        String setting = "[{\"clusterId\": \"a\", \"server\": \"%s://east.example:6443\"}]";
-
-        assertThat(SiteAddress.parse(setting.formatted("https"))).containsOnlyKeys("a");
-        for (String wrong : List.of(setting.formatted("http"), "{}", "[1]", "east")) {
-            assertThatThrownBy(() -> SiteAddress.parse(wrong))
-                    .hasMessageContaining(SiteAddress.SETTING);
-        }
-    }
-
-    private int logInAtSite(String site, String token, String cookie) throws Exception {
-        String body = JsonObject.of("token", token).encode();
-        return send("POST", "/api/deployments/prod/sites/" + site + "/session", body, cookie)
-                .statusCode();
-    }
-
-    private String logIn(String token) throws Exception {
-        return send("POST", "/api/session", JsonObject.of("token", token).encode(), "none=")
-                .headers()
-                .firstValue("Set-Cookie")
-                .orElseThrow()
-                .replaceFirst(";.*", "");
-    }
-
-    private HttpResponse<String> send(String method, String path, String body, String cookie)
-            throws Exception {
-        return http.send(
-                HttpRequest.newBuilder(URI.create(url + path))
-                        .header("Origin", url)
-                        .header("Cookie", cookie)
-                        .method(method, BodyPublishers.ofString(body))
-                        .build(),
-                BodyHandlers.ofString());
-    }
+  private HttpResponse<String> send(String method, String path, String body, String cookie)
+      throws Exception {
+    return http.send(
+        HttpRequest.newBuilder(URI.create(url + path))
+            .header("Origin", url)
+            .header("Cookie", cookie)
+            .method(method, BodyPublishers.ofString(body))
+            .build(),
+        BodyHandlers.ofString());
+  }
 }

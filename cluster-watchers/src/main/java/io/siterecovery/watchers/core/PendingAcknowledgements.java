@@ -10,28 +10,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingAcknowledgements {
 
-    private final Map<String, Long> offsets = new HashMap<>();
+  private final Map<String, Long> offsets = new HashMap<>();
 
-    /**
-     * Adds a record; it replaces the node's previous one.
-     *
-     * @param offset of the record in the site's topic
-     */
-    public void add(String node, long offset) {
-        offsets.put(node, offset);
-    }
+  /**
+   * Adds a record; it replaces the node's previous one.
+   *
+   * @param offset of the record in the site's topic
+   */
+  public void add(String node, long offset) {
+    offsets.put(node, offset);
+  }
 
-    /**
-     * Whether a heartbeat is the first that acknowledges the node's last record.
-     *
-     * @param acknowledged the offset that the heartbeat names; null if it names none
-     */
-    public boolean acknowledgedBy(String node, @Nullable Long acknowledged) {
-        Long pending = offsets.get(node);
-        boolean first = pending != null && acknowledged != null && acknowledged >= pending;
-        if (first) {
-            offsets.remove(node);
-        }
-        return first;
+  /**
+   * Whether a heartbeat is the first that acknowledges the node's last record.
+   *
+   * @param acknowledged the offset that the heartbeat names; null if it names none
+   */
+  public boolean acknowledgedBy(String node, @Nullable Long acknowledged) {
+    Long pending = offsets.get(node);
+    boolean first = pending != null && acknowledged != null && acknowledged >= pending;
+    if (first) {
+      offsets.remove(node);
     }
+    return first;
+  }
 }

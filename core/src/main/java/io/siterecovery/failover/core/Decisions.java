@@ -29,78 +29,77 @@ import java.util.Set;
 /** The decisions that the simulator can replace one by one, to plant a bug in each. */
 public interface Decisions {
 
-    FailoverState preflight(Pending pending, FailoverRequest request, Preflight.Observed observed);
+  FailoverState preflight(Pending pending, FailoverRequest request, Preflight.Observed observed);
 
-    Decision step(Active state, Observation observed, String deployment);
+  Decision step(Active state, Observation observed, String deployment);
 
-    List<Effect> releaseLock(
-            Ownership ownership,
-            ObservedOwnership current,
-            String uid,
-            boolean sourceReachable,
-            boolean desiredStateShown);
+  List<Effect> releaseLock(
+      Ownership ownership,
+      ObservedOwnership current,
+      String uid,
+      boolean sourceReachable,
+      boolean desiredStateShown);
 
-    List<Effect> rollBack(ObservedOwnership current, Side source, Side target);
+  List<Effect> rollBack(ObservedOwnership current, Side source, Side target);
 
-    GroupDecision group(GroupObservation observed);
+  GroupDecision group(GroupObservation observed);
 
-    /** See {@link BootRelease#of}. */
-    BootRelease release(
-            GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard);
+  /** See {@link BootRelease#of}. */
+  BootRelease release(
+      GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard);
 
-    AutomaticResponse.Result respond(AutomaticResponse.Observed observed);
+  AutomaticResponse.Result respond(AutomaticResponse.Observed observed);
 
-    RunDecision run(Run run, RunObservation observed);
+  RunDecision run(Run run, RunObservation observed);
 
-    /** The decisions of the product. */
-    record Core() implements Decisions {
+  /** The decisions of the product. */
+  record Core() implements Decisions {
 
-        @Override
-        public FailoverState preflight(
-                Pending pending, FailoverRequest request, Preflight.Observed observed) {
-            return Preflight.evaluate(pending, request, observed);
-        }
-
-        @Override
-        public Decision step(Active state, Observation observed, String deployment) {
-            return FailoverPolicy.decide(state, observed, deployment);
-        }
-
-        @Override
-        public List<Effect> releaseLock(
-                Ownership ownership,
-                ObservedOwnership current,
-                String uid,
-                boolean sourceReachable,
-                boolean desiredStateShown) {
-            return LockRelease.releaseLock(
-                    ownership, current, uid, sourceReachable, desiredStateShown);
-        }
-
-        @Override
-        public List<Effect> rollBack(ObservedOwnership current, Side source, Side target) {
-            return LockRelease.rollBack(current, source, target);
-        }
-
-        @Override
-        public GroupDecision group(GroupObservation observed) {
-            return GroupPolicy.decide(observed);
-        }
-
-        @Override
-        public BootRelease release(
-                GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
-            return BootRelease.of(observed, cluster, vms, isNewGuard);
-        }
-
-        @Override
-        public AutomaticResponse.Result respond(AutomaticResponse.Observed observed) {
-            return AutomaticResponse.evaluate(observed);
-        }
-
-        @Override
-        public RunDecision run(Run run, RunObservation observed) {
-            return RunPolicy.decide(run, observed);
-        }
+    @Override
+    public FailoverState preflight(
+        Pending pending, FailoverRequest request, Preflight.Observed observed) {
+      return Preflight.evaluate(pending, request, observed);
     }
+
+    @Override
+    public Decision step(Active state, Observation observed, String deployment) {
+      return FailoverPolicy.decide(state, observed, deployment);
+    }
+
+    @Override
+    public List<Effect> releaseLock(
+        Ownership ownership,
+        ObservedOwnership current,
+        String uid,
+        boolean sourceReachable,
+        boolean desiredStateShown) {
+      return LockRelease.releaseLock(ownership, current, uid, sourceReachable, desiredStateShown);
+    }
+
+    @Override
+    public List<Effect> rollBack(ObservedOwnership current, Side source, Side target) {
+      return LockRelease.rollBack(current, source, target);
+    }
+
+    @Override
+    public GroupDecision group(GroupObservation observed) {
+      return GroupPolicy.decide(observed);
+    }
+
+    @Override
+    public BootRelease release(
+        GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
+      return BootRelease.of(observed, cluster, vms, isNewGuard);
+    }
+
+    @Override
+    public AutomaticResponse.Result respond(AutomaticResponse.Observed observed) {
+      return AutomaticResponse.evaluate(observed);
+    }
+
+    @Override
+    public RunDecision run(Run run, RunObservation observed) {
+      return RunPolicy.decide(run, observed);
+    }
+  }
 }

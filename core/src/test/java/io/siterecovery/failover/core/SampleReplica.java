@@ -33,125 +33,125 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SampleReplica {
 
-    /** The UUIDs of pvc-noq after its split brain, as recorded on DRBD 9.3.3. */
-    public static final Generation WROTE_ALONE =
-            new Generation("2919219B4343DDFA", "3AD43751975F1AC6", 5228);
+  /** The UUIDs of pvc-noq after its split brain, as recorded on DRBD 9.3.3. */
+  public static final Generation WROTE_ALONE =
+      new Generation("2919219B4343DDFA", "3AD43751975F1AC6", 5228);
 
-    public static final Generation WROTE_AFTER_FAILOVER =
-            new Generation("6553B3FB6E500F76", "3AD43751975F1AC6", 800);
-    public static final Generation WROTE_NOTHING =
-            new Generation("3AD43751975F1AC6", "0000000000000000", 0);
+  public static final Generation WROTE_AFTER_FAILOVER =
+      new Generation("6553B3FB6E500F76", "3AD43751975F1AC6", 800);
+  public static final Generation WROTE_NOTHING =
+      new Generation("3AD43751975F1AC6", "0000000000000000", 0);
 
-    public static final class Link {
-        public ConnectionState connection = ConnectionState.CONNECTED;
-        public Role role = Role.SECONDARY;
-        public DiskState disk = DiskState.UP_TO_DATE;
-        public ReplicationState replication = ReplicationState.ESTABLISHED;
-        public boolean client;
-        public long outOfSync;
-        public boolean verifyNeeded;
-        public boolean newer;
-        public boolean unexplained;
-        public @Nullable Long verifiedBytes;
-        public boolean writesInFlight;
-        public @Nullable Generation generation;
-        public @Nullable Instant lastInSync;
-
-        public Link down(ConnectionState state) {
-            connection = state;
-            role = Role.UNKNOWN;
-            disk = DiskState.DUNKNOWN;
-            return this;
-        }
-    }
-
-    private final ClusterId cluster;
-    private final String node;
-    private final Map<String, Link> links = new LinkedHashMap<>();
-    public String resource = RESOURCE;
+  public static final class Link {
+    public ConnectionState connection = ConnectionState.CONNECTED;
     public Role role = Role.SECONDARY;
     public DiskState disk = DiskState.UP_TO_DATE;
-    public boolean open;
-    public boolean quorum = true;
-    public boolean forcedQuorum;
-    public String suspended = "no";
-    public String incarnation = "run-1";
-    public AgentActions actions = AgentActions.ENABLED;
-    public Instant reportedAt = NOW;
-    public Instant heardAt = NOW;
-    private @Nullable DrbdActionResult lastAction;
+    public ReplicationState replication = ReplicationState.ESTABLISHED;
+    public boolean client;
+    public long outOfSync;
+    public boolean verifyNeeded;
+    public boolean newer;
+    public boolean unexplained;
+    public @Nullable Long verifiedBytes;
+    public boolean writesInFlight;
+    public @Nullable Generation generation;
+    public @Nullable Instant lastInSync;
 
-    public SampleReplica(ClusterId cluster, String node, String... peers) {
-        this.cluster = cluster;
-        this.node = node;
-        List.of(peers).forEach(this::to);
+    public Link down(ConnectionState state) {
+      connection = state;
+      role = Role.UNKNOWN;
+      disk = DiskState.DUNKNOWN;
+      return this;
     }
+  }
 
-    public Link to(String peer) {
-        return links.computeIfAbsent(peer, _ -> new Link());
-    }
+  private final ClusterId cluster;
+  private final String node;
+  private final Map<String, Link> links = new LinkedHashMap<>();
+  public String resource = RESOURCE;
+  public Role role = Role.SECONDARY;
+  public DiskState disk = DiskState.UP_TO_DATE;
+  public boolean open;
+  public boolean quorum = true;
+  public boolean forcedQuorum;
+  public String suspended = "no";
+  public String incarnation = "run-1";
+  public AgentActions actions = AgentActions.ENABLED;
+  public Instant reportedAt = NOW;
+  public Instant heardAt = NOW;
+  private @Nullable DrbdActionResult lastAction;
 
-    public void answered(String id, DrbdAction action, ActionOutcome outcome, String message) {
-        lastAction = new DrbdActionResult(id, action, outcome, message, NOW);
-    }
+  public SampleReplica(ClusterId cluster, String node, String... peers) {
+    this.cluster = cluster;
+    this.node = node;
+    List.of(peers).forEach(this::to);
+  }
 
-    public NodeReport report() {
-        DrbdResourceState state =
-                new DrbdResourceState(
-                        node,
-                        resource,
-                        incarnation,
-                        7,
-                        NOW,
-                        Word.of(role),
-                        List.of(suspended),
-                        false,
-                        quorum && role == Role.SECONDARY,
-                        10101,
-                        List.of(new Volume(0, Word.of(disk), quorum, open, 1L << 30, 0L)),
-                        links.entrySet().stream().map(l -> peer(l.getKey(), l.getValue())).toList(),
-                        new Options("majority", "suspend-io"),
-                        forcedQuorum);
-        return new NodeReport(
-                cluster,
-                cluster.equals(SOURCE) ? "site1" : "site2",
-                node,
-                lastAction == null ? state : state.withLastAction(lastAction),
-                new Heartbeat.Received(incarnation, heardAt, true),
-                200,
-                reportedAt,
-                actions);
-    }
+  public Link to(String peer) {
+    return links.computeIfAbsent(peer, _ -> new Link());
+  }
 
-    private static Peer peer(String name, Link link) {
-        boolean up = link.connection == ConnectionState.CONNECTED;
-        PeerVolume volume =
-                new PeerVolume(
-                        0,
-                        Word.of(up ? link.replication : ReplicationState.OFF),
-                        Word.of(link.disk),
-                        List.of("no"),
-                        null,
-                        link.outOfSync,
-                        0L,
-                        0L,
-                        link.client,
-                        null,
-                        link.generation,
-                        link.verifyNeeded,
-                        link.newer,
-                        link.unexplained,
-                        link.verifiedBytes);
-        return new Peer(
-                name,
-                Integer.parseInt(name.substring(1)),
-                Word.of(link.connection),
-                Word.of(link.role),
-                0L,
-                List.of(volume),
-                "C",
-                false,
-                up && !link.writesInFlight,
-                link.lastInSync);
-    }
+  public void answered(String id, DrbdAction action, ActionOutcome outcome, String message) {
+    lastAction = new DrbdActionResult(id, action, outcome, message, NOW);
+  }
+
+  public NodeReport report() {
+    DrbdResourceState state =
+        new DrbdResourceState(
+            node,
+            resource,
+            incarnation,
+            7,
+            NOW,
+            Word.of(role),
+            List.of(suspended),
+            false,
+            quorum && role == Role.SECONDARY,
+            10101,
+            List.of(new Volume(0, Word.of(disk), quorum, open, 1L << 30, 0L)),
+            links.entrySet().stream().map(l -> peer(l.getKey(), l.getValue())).toList(),
+            new Options("majority", "suspend-io"),
+            forcedQuorum);
+    return new NodeReport(
+        cluster,
+        cluster.equals(SOURCE) ? "site1" : "site2",
+        node,
+        lastAction == null ? state : state.withLastAction(lastAction),
+        new Heartbeat.Received(incarnation, heardAt, true),
+        200,
+        reportedAt,
+        actions);
+  }
+
+  private static Peer peer(String name, Link link) {
+    boolean up = link.connection == ConnectionState.CONNECTED;
+    PeerVolume volume =
+        new PeerVolume(
+            0,
+            Word.of(up ? link.replication : ReplicationState.OFF),
+            Word.of(link.disk),
+            List.of("no"),
+            null,
+            link.outOfSync,
+            0L,
+            0L,
+            link.client,
+            null,
+            link.generation,
+            link.verifyNeeded,
+            link.newer,
+            link.unexplained,
+            link.verifiedBytes);
+    return new Peer(
+        name,
+        Integer.parseInt(name.substring(1)),
+        Word.of(link.connection),
+        Word.of(link.role),
+        0L,
+        List.of(volume),
+        "C",
+        false,
+        up && !link.writesInFlight,
+        link.lastInSync);
+  }
 }

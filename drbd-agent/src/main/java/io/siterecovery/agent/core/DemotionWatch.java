@@ -15,43 +15,40 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DemotionWatch {
 
-    static final Duration SETTLING = Duration.ofSeconds(10);
+  static final Duration SETTLING = Duration.ofSeconds(10);
 
-    private final Map<String, Instant> until = new HashMap<>();
+  private final Map<String, Instant> until = new HashMap<>();
 
-    /**
-     * Whether a tracked resource still has writes in flight.
-     *
-     * @param demoted resources that were demoted since the last call
-     */
-    public boolean isBusy(NodeView view, Set<String> demoted, Instant now) {
-        until.values().removeIf(now::isAfter);
-        demoted.forEach(resource -> until.put(resource, now.plus(SETTLING)));
-        return until.keySet().stream()
-                .anyMatch(
-                        resource ->
-                                view.published(resource)
-                                        .filter(state -> !isQuiet(state))
-                                        .isPresent());
-    }
+  /**
+   * Whether a tracked resource still has writes in flight.
+   *
+   * @param demoted resources that were demoted since the last call
+   */
+  public boolean isBusy(NodeView view, Set<String> demoted, Instant now) {
+    until.values().removeIf(now::isAfter);
+    demoted.forEach(resource -> until.put(resource, now.plus(SETTLING)));
+    return until.keySet().stream()
+        .anyMatch(
+            resource -> view.published(resource).filter(state -> !isQuiet(state)).isPresent());
+  }
 
-    public void clear() {
-        until.clear();
-    }
+  public void clear() {
+    until.clear();
+  }
 
-    /** Whether a resource has no known writes in flight to a disk or a peer. */
-    public static boolean isQuiet(DrbdResourceState state) {
-        return state.volumes().stream().allMatch(volume -> isZero(volume.upperPending()))
-                && state.peers().stream().allMatch(DemotionWatch::isQuiet);
-    }
+  /** Whether a resource has no known writes in flight to a disk or a peer. */
+  public static boolean isQuiet(DrbdResourceState state) {
+    return state.volumes().stream().allMatch(volume -> isZero(volume.upperPending()))
+        && state.peers().stream().allMatch(DemotionWatch::isQuiet);
+  }
 
-    private static boolean isQuiet(Peer peer) {
-        return isZero(peer.apInFlightBytes())
-                && peer.volumes().stream()
-                        .allMatch(volume -> isZero(volume.pending()) && isZero(volume.unacked()));
-    }
+  private static boolean isQuiet(Peer peer) {
+    return isZero(peer.apInFlightBytes())
+        && peer.volumes().stream()
+            .allMatch(volume -> isZero(volume.pending()) && isZero(volume.unacked()));
+  }
 
-    private static boolean isZero(@Nullable Long n) {
-        return n == null || n == 0;
-    }
+  private static boolean isZero(@Nullable Long n) {
+    return n == null || n == 0;
+  }
 }

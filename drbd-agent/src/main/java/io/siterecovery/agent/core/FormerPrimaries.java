@@ -20,68 +20,68 @@ import java.util.stream.Collectors;
  */
 final class FormerPrimaries {
 
-    private final Set<String> remembered = new TreeSet<>();
-    private final Set<String> cleared = new HashSet<>();
-    private final Map<String, Set<String>> replicas = new HashMap<>();
-    private final Map<String, Optional<Boolean>> isLocal = new HashMap<>();
+  private final Set<String> remembered = new TreeSet<>();
+  private final Set<String> cleared = new HashSet<>();
+  private final Map<String, Set<String>> replicas = new HashMap<>();
+  private final Map<String, Optional<Boolean>> isLocal = new HashMap<>();
 
-    void remember(Set<String> resources) {
-        remembered.addAll(resources);
-    }
+  void remember(Set<String> resources) {
+    remembered.addAll(resources);
+  }
 
-    void release(Set<String> resources) {
-        cleared.addAll(resources);
-    }
+  void release(Set<String> resources) {
+    cleared.addAll(resources);
+  }
 
-    void observe(Collection<DrbdResourceState> states) {
-        replicas.clear();
-        for (DrbdResourceState state : states) {
-            if (state.role().is(Role.PRIMARY)
-                    || state.peers().stream()
-                            .anyMatch(peer -> peer.connection().is(ConnectionState.CONNECTED))) {
-                cleared.add(state.resource());
-            }
-            replicas.put(
-                    state.resource(),
-                    state.peers().stream()
-                            .filter(peer -> !isClient(peer))
-                            .map(Peer::name)
-                            .collect(Collectors.toSet()));
-        }
+  void observe(Collection<DrbdResourceState> states) {
+    replicas.clear();
+    for (DrbdResourceState state : states) {
+      if (state.role().is(Role.PRIMARY)
+          || state.peers().stream()
+              .anyMatch(peer -> peer.connection().is(ConnectionState.CONNECTED))) {
+        cleared.add(state.resource());
+      }
+      replicas.put(
+          state.resource(),
+          state.peers().stream()
+              .filter(peer -> !isClient(peer))
+              .map(Peer::name)
+              .collect(Collectors.toSet()));
     }
+  }
 
-    /** A peer that is configured without a disk, which is known without a connection. */
-    private static boolean isClient(Peer peer) {
-        return !peer.volumes().isEmpty()
-                && peer.volumes().stream().allMatch(volume -> Boolean.TRUE.equals(volume.client()));
-    }
+  /** A peer that is configured without a disk, which is known without a connection. */
+  private static boolean isClient(Peer peer) {
+    return !peer.volumes().isEmpty()
+        && peer.volumes().stream().allMatch(volume -> Boolean.TRUE.equals(volume.client()));
+  }
 
-    /** Resources whose doubt has not ended, including those that are not configured yet. */
-    Set<String> uncleared() {
-        Set<String> names = new TreeSet<>(remembered);
-        names.removeAll(cleared);
-        return names;
-    }
+  /** Resources whose doubt has not ended, including those that are not configured yet. */
+  Set<String> uncleared() {
+    Set<String> names = new TreeSet<>(remembered);
+    names.removeAll(cleared);
+    return names;
+  }
 
-    /** The resources that keep the node tainted. A peer of an unknown site may be local. */
-    Set<String> held() {
-        Set<String> held = uncleared();
-        held.removeIf(
-                name ->
-                        replicas.getOrDefault(name, Set.of()).stream()
-                                .allMatch(peer -> Optional.of(false).equals(isLocal.get(peer))));
-        return held;
-    }
+  /** The resources that keep the node tainted. A peer of an unknown site may be local. */
+  Set<String> held() {
+    Set<String> held = uncleared();
+    held.removeIf(
+        name ->
+            replicas.getOrDefault(name, Set.of()).stream()
+                .allMatch(peer -> Optional.of(false).equals(isLocal.get(peer))));
+    return held;
+  }
 
-    /** Peers about which the API server must be asked. */
-    Set<String> unknownPeers() {
-        return uncleared().stream()
-                .flatMap(name -> replicas.getOrDefault(name, Set.of()).stream())
-                .filter(peer -> !isLocal.containsKey(peer))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
+  /** Peers about which the API server must be asked. */
+  Set<String> unknownPeers() {
+    return uncleared().stream()
+        .flatMap(name -> replicas.getOrDefault(name, Set.of()).stream())
+        .filter(peer -> !isLocal.containsKey(peer))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
 
-    void located(Map<String, Optional<Boolean>> results) {
-        isLocal.putAll(results);
-    }
+  void located(Map<String, Optional<Boolean>> results) {
+    isLocal.putAll(results);
+  }
 }

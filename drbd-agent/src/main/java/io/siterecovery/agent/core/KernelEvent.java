@@ -16,70 +16,70 @@ import org.jspecify.annotations.Nullable;
  */
 final class KernelEvent {
 
-    /** More lines than any event has. The limit matters if the clock stands still. */
-    private static final int MAX_LINES = 10_000;
+  /** More lines than any event has. The limit matters if the clock stands still. */
+  private static final int MAX_LINES = 10_000;
 
-    private List<EventLine> lines = new ArrayList<>();
-    private final Set<ObjectId> named = new HashSet<>();
-    private @Nullable String stamp;
-    private @Nullable Instant at;
-    private int position;
+  private List<EventLine> lines = new ArrayList<>();
+  private final Set<ObjectId> named = new HashSet<>();
+  private @Nullable String stamp;
+  private @Nullable Instant at;
+  private int position;
 
-    boolean goesOnWith(EventLine line) {
-        if (lines.isEmpty()) {
-            return true;
-        }
-        if (lines.size() >= MAX_LINES) {
-            return false;
-        }
-        if (stamp != null || line.at() != null) {
-            return stamp != null && stamp.equals(line.at());
-        }
-        return line instanceof ObjectLine object
-                && rank(object) >= position
-                && !named.contains(object.id());
+  boolean goesOnWith(EventLine line) {
+    if (lines.isEmpty()) {
+      return true;
     }
-
-    void add(EventLine line, @Nullable Instant time) {
-        if (lines.isEmpty()) {
-            stamp = line.at();
-            at = time;
-        }
-        lines.add(line);
-        if (line.at() == null && line instanceof ObjectLine object) {
-            position = rank(object);
-            named.add(object.id());
-        }
+    if (lines.size() >= MAX_LINES) {
+      return false;
     }
-
-    boolean isEmpty() {
-        return lines.isEmpty();
+    if (stamp != null || line.at() != null) {
+      return stamp != null && stamp.equals(line.at());
     }
+    return line instanceof ObjectLine object
+        && rank(object) >= position
+        && !named.contains(object.id());
+  }
 
-    /** Time of the event; absent if unknown. */
-    @Nullable Instant at() {
-        return at;
+  void add(EventLine line, @Nullable Instant time) {
+    if (lines.isEmpty()) {
+      stamp = line.at();
+      at = time;
     }
+    lines.add(line);
+    if (line.at() == null && line instanceof ObjectLine object) {
+      position = rank(object);
+      named.add(object.id());
+    }
+  }
 
-    List<EventLine> take() {
-        if (lines.isEmpty()) {
-            return List.of();
-        }
-        List<EventLine> taken = lines;
-        lines = new ArrayList<>();
-        named.clear();
-        stamp = null;
-        position = 0;
-        return taken;
-    }
+  boolean isEmpty() {
+    return lines.isEmpty();
+  }
 
-    private static int rank(ObjectLine line) {
-        boolean gone = line.action() == Action.DESTROY;
-        return switch (line.id().kind()) {
-            case RESOURCE -> gone ? 7 : 0;
-            case CONNECTION -> gone ? 5 : 1;
-            case DEVICE -> gone ? 6 : 2;
-            case PEER_DEVICE, PATH -> gone ? 4 : 3;
-        };
+  /** Time of the event; absent if unknown. */
+  @Nullable Instant at() {
+    return at;
+  }
+
+  List<EventLine> take() {
+    if (lines.isEmpty()) {
+      return List.of();
     }
+    List<EventLine> taken = lines;
+    lines = new ArrayList<>();
+    named.clear();
+    stamp = null;
+    position = 0;
+    return taken;
+  }
+
+  private static int rank(ObjectLine line) {
+    boolean gone = line.action() == Action.DESTROY;
+    return switch (line.id().kind()) {
+      case RESOURCE -> gone ? 7 : 0;
+      case CONNECTION -> gone ? 5 : 1;
+      case DEVICE -> gone ? 6 : 2;
+      case PEER_DEVICE, PATH -> gone ? 4 : 3;
+    };
+  }
 }

@@ -25,257 +25,252 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeReadiness {
 
-    /** If no new resource appears for this long, the list of resources is considered complete. */
-    static final Duration SETTLED = Duration.ofSeconds(10);
+  /** If no new resource appears for this long, the list of resources is considered complete. */
+  static final Duration SETTLED = Duration.ofSeconds(10);
 
-    /** Also longer than a new admission policy needs to take effect. */
-    private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
+  /** Also longer than a new admission policy needs to take effect. */
+  private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
-    /**
-     * The desired state of the node.
-     *
-     * @param tainted whether the taint is set
-     * @param primaries resources that are Primary on this node, or were and keep it tainted; absent
-     *     while that is unknown, which leaves the annotation unchanged
-     * @param warning to publish now
-     */
-    public record DesiredState(
-            boolean tainted, Optional<Set<String>> primaries, Optional<Warning> warning) {}
+  /**
+   * The desired state of the node.
+   *
+   * @param tainted whether the taint is set
+   * @param primaries resources that are Primary on this node, or were and keep it tainted; absent
+   *     while that is unknown, which leaves the annotation unchanged
+   * @param warning to publish now
+   */
+  public record DesiredState(
+      boolean tainted, Optional<Set<String>> primaries, Optional<Warning> warning) {}
 
-    /** The subject of a warning. */
-    public enum WarningReason {
-        /** The taint is removed although some resources are not connected. */
-        OPENED,
-        /** The taint stays because former Primaries may have newer data on other nodes. */
-        PEERS_UNSEEN,
-        /** The taint stays because no start guard holds back VMs that may have failed over. */
-        UNCONFIRMED
+  /** The subject of a warning. */
+  public enum WarningReason {
+    /** The taint is removed although some resources are not connected. */
+    OPENED,
+    /** The taint stays because former Primaries may have newer data on other nodes. */
+    PEERS_UNSEEN,
+    /** The taint stays because no start guard holds back VMs that may have failed over. */
+    UNCONFIRMED
+  }
+
+  /**
+   * A warning about the taint.
+   *
+   * @param reasons by resource, or for {@code UNCONFIRMED} by namespace
+   */
+  public record Warning(WarningReason kind, Map<String, String> reasons) {
+    public Warning {
+      reasons = new TreeMap<>(reasons);
     }
+  }
 
-    /**
-     * A warning about the taint.
-     *
-     * @param reasons by resource, or for {@code UNCONFIRMED} by namespace
-     */
-    public record Warning(WarningReason kind, Map<String, String> reasons) {
-        public Warning {
-            reasons = new TreeMap<>(reasons);
+  private final Instant started;
+  private final Duration limit;
+  private final FormerPrimaries former = new FormerPrimaries();
+  private final Set<String> warnedOf = new TreeSet<>();
+  private @Nullable Set<String> expected;
+  private @Nullable SiteSurvey survey;
+  private Instant surveyedAt = Instant.EPOCH;
+  private Set<String> unguarded = Set.of();
+  private Set<String> primaries = Set.of();
+  private Map<String, String> unconnected = Map.of();
+  private Set<String> present = Set.of();
+  private Instant appeared;
+  private boolean nodeIsKnown;
+  private boolean rebooted;
+  private boolean releasedByUser;
+  private boolean complete;
+  private boolean moduleIsMissing;
+  private boolean open;
+
+  public NodeReadiness(Instant started, Duration limit) {
+    this.started = started;
+    this.limit = limit;
+    this.appeared = started;
+  }
+
+  /**
+   * Takes in what a previous run of the agent stored on the Node.
+   *
+   * @param formerPrimaries resources that were Primary on this node
+   * @param hasRebooted whether the node has booted since the taint was last removed
+   */
+  public void nodeRead(Set<String> formerPrimaries, boolean hasRebooted) {
+    former.remember(formerPrimaries);
+    rebooted = hasRebooted;
+    nodeIsKnown = true;
+  }
+
+  /** Takes in the resources that a user has released; {@code *} releases the whole node. */
+  public void release(Set<String> resources) {
+    releasedByUser |= resources.contains("*");
+    former.release(releasedByUser ? former.uncleared() : resources);
+  }
+
+  /** Whether anything waits for this node that a user could release. */
+  public boolean awaitsRelease() {
+    return !releasedByUser && (isGuardPending() || (!open && !former.held().isEmpty()));
+  }
+
+  public boolean needsSurvey(Instant now) {
+    return !releasedByUser && isGuardPending() && !now.isBefore(surveyedAt.plus(SURVEY_INTERVAL));
+  }
+
+  private boolean isGuardPending() {
+    return nodeIsKnown && !SiteSurvey.RELEASED.equals(survey);
+  }
+
+  /** The taint hands a namespace over to a new guard only at the second survey that shows it. */
+  public void surveyed(SiteSurvey latest, Instant now) {
+    Set<String> names = new TreeSet<>(latest.guarded());
+    names.retainAll(survey == null ? Set.of() : survey.unguarded());
+    names.addAll(latest.unguarded());
+    unguarded = names;
+    survey = latest;
+    surveyedAt = now;
+  }
+
+  /** Peers whose cluster is not known yet. */
+  public Set<String> unknownPeers() {
+    return open ? Set.of() : former.unknownPeers();
+  }
+
+  /**
+   * @param results whether each peer is a node of this cluster; empty if that cannot be known
+   */
+  public void located(Map<String, Optional<Boolean>> results) {
+    former.located(results);
+  }
+
+  /** Sets the resources that an earlier run of the agent has published. */
+  public void expect(Set<String> resources) {
+    expected = new TreeSet<>(resources);
+  }
+
+  /** Sets whether the kernel has no DRBD module now. It may be loaded later. */
+  public void moduleIsMissing(boolean missing) {
+    moduleIsMissing = missing;
+  }
+
+  /**
+   * Updates the state of the resources.
+   *
+   * @param reported whether the stream has reported everything that exists
+   */
+  public void observe(boolean reported, Collection<DrbdResourceState> states, Instant now) {
+    complete = reported;
+    Set<String> primary = new TreeSet<>();
+    Map<String, String> missing = new TreeMap<>();
+    Set<String> names = new TreeSet<>();
+    for (DrbdResourceState state : states) {
+      String name = state.resource();
+      names.add(name);
+      if (state.role().is(Role.PRIMARY)
+          || (!reportsRole(state.role()) && primaries.contains(name))) {
+        primary.add(name);
+      }
+      for (Peer peer : state.peers()) {
+        obstacle(peer)
+            .ifPresent(
+                why ->
+                    missing.merge(
+                        name, peer.name() + " is " + why, (one, other) -> one + ", " + other));
+      }
+    }
+    if (!present.containsAll(names)) {
+      appeared = now;
+    }
+    present = names;
+    primaries = primary;
+    unconnected = missing;
+    if (!open) {
+      former.observe(states);
+    }
+  }
+
+  /**
+   * DRBD 9.3.3 drops the connection if a VM opens the disk just as its resync begins, which can
+   * leave every replica Outdated.
+   */
+  private static Optional<String> obstacle(Peer peer) {
+    if (!peer.connection().is(ConnectionState.CONNECTED)) {
+      return Optional.of(peer.connection().text());
+    }
+    return peer.volumes().stream().anyMatch(v -> v.replication().is(ReplicationState.WFBIT_MAP_T))
+        ? Optional.of("starting a resync")
+        : Optional.empty();
+  }
+
+  /** Decides about the taint. Must be called after each change and after some time. */
+  public DesiredState decide(Instant now) {
+    boolean overdue = !now.isBefore(started.plus(limit));
+    Optional<Warning> warning = Optional.empty();
+    if (!open && nodeIsKnown && (survey != null || !needsGuard())) {
+      Optional<Warning> hold = hold();
+      Map<String, String> waiting = waiting();
+      boolean ready = waiting.isEmpty() && (hasNoDrbd() || everythingIsThere(now));
+      open = hold.isEmpty() && (ready || overdue);
+      if (open && !waiting.isEmpty()) {
+        warning = Optional.of(new Warning(WarningReason.OPENED, waiting));
+      } else if (overdue) {
+        warning = hold.filter(reason -> warnedOf.addAll(reason.reasons().keySet()));
+      }
+    }
+    Set<String> memory = new TreeSet<>(primaries);
+    if (!open) {
+      memory.addAll(former.uncleared());
+    }
+    return new DesiredState(
+        !open, nodeIsKnown && complete ? Optional.of(memory) : Optional.empty(), warning);
+  }
+
+  private boolean needsGuard() {
+    return rebooted && !releasedByUser;
+  }
+
+  /** What keeps the taint beyond the timeout. */
+  private Optional<Warning> hold() {
+    Map<String, String> reasons = new TreeMap<>();
+    if (needsGuard() && !unguarded.isEmpty()) {
+      unguarded.forEach(namespace -> reasons.put(namespace, "no start guard is enforced"));
+      return Optional.of(new Warning(WarningReason.UNCONFIRMED, reasons));
+    }
+    former.held().forEach(name -> reasons.put(name, unconnected.getOrDefault(name, "")));
+    return reasons.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Warning(WarningReason.PEERS_UNSEEN, reasons));
+  }
+
+  /**
+   * Whether all resources have appeared. This follows from the topic's history, or from the time
+   * since the last one appeared.
+   */
+  private boolean everythingIsThere(Instant now) {
+    return expected != null || !now.isBefore(appeared.plus(SETTLED));
+  }
+
+  /** Whether the node takes no part in replication, as control-plane nodes usually do. */
+  private boolean hasNoDrbd() {
+    return moduleIsMissing && expected != null && expected.isEmpty();
+  }
+
+  private Map<String, String> waiting() {
+    Map<String, String> waiting = new TreeMap<>(unconnected);
+    if (hasNoDrbd()) {
+      return waiting;
+    }
+    if (!complete) {
+      waiting.put("", "DRBD has not listed its resources yet");
+    } else if (expected != null) {
+      for (String name : expected) {
+        if (!present.contains(name)) {
+          waiting.put(name, "is not configured");
         }
+      }
     }
+    return waiting;
+  }
 
-    private final Instant started;
-    private final Duration limit;
-    private final FormerPrimaries former = new FormerPrimaries();
-    private final Set<String> warnedOf = new TreeSet<>();
-    private @Nullable Set<String> expected;
-    private @Nullable SiteSurvey survey;
-    private Instant surveyedAt = Instant.EPOCH;
-    private Set<String> unguarded = Set.of();
-    private Set<String> primaries = Set.of();
-    private Map<String, String> unconnected = Map.of();
-    private Set<String> present = Set.of();
-    private Instant appeared;
-    private boolean nodeIsKnown;
-    private boolean rebooted;
-    private boolean releasedByUser;
-    private boolean complete;
-    private boolean moduleIsMissing;
-    private boolean open;
-
-    public NodeReadiness(Instant started, Duration limit) {
-        this.started = started;
-        this.limit = limit;
-        this.appeared = started;
-    }
-
-    /**
-     * Takes in what a previous run of the agent stored on the Node.
-     *
-     * @param formerPrimaries resources that were Primary on this node
-     * @param hasRebooted whether the node has booted since the taint was last removed
-     */
-    public void nodeRead(Set<String> formerPrimaries, boolean hasRebooted) {
-        former.remember(formerPrimaries);
-        rebooted = hasRebooted;
-        nodeIsKnown = true;
-    }
-
-    /** Takes in the resources that a user has released; {@code *} releases the whole node. */
-    public void release(Set<String> resources) {
-        releasedByUser |= resources.contains("*");
-        former.release(releasedByUser ? former.uncleared() : resources);
-    }
-
-    /** Whether anything waits for this node that a user could release. */
-    public boolean awaitsRelease() {
-        return !releasedByUser && (isGuardPending() || (!open && !former.held().isEmpty()));
-    }
-
-    public boolean needsSurvey(Instant now) {
-        return !releasedByUser
-                && isGuardPending()
-                && !now.isBefore(surveyedAt.plus(SURVEY_INTERVAL));
-    }
-
-    private boolean isGuardPending() {
-        return nodeIsKnown && !SiteSurvey.RELEASED.equals(survey);
-    }
-
-    /** The taint hands a namespace over to a new guard only at the second survey that shows it. */
-    public void surveyed(SiteSurvey latest, Instant now) {
-        Set<String> names = new TreeSet<>(latest.guarded());
-        names.retainAll(survey == null ? Set.of() : survey.unguarded());
-        names.addAll(latest.unguarded());
-        unguarded = names;
-        survey = latest;
-        surveyedAt = now;
-    }
-
-    /** Peers whose cluster is not known yet. */
-    public Set<String> unknownPeers() {
-        return open ? Set.of() : former.unknownPeers();
-    }
-
-    /**
-     * @param results whether each peer is a node of this cluster; empty if that cannot be known
-     */
-    public void located(Map<String, Optional<Boolean>> results) {
-        former.located(results);
-    }
-
-    /** Sets the resources that an earlier run of the agent has published. */
-    public void expect(Set<String> resources) {
-        expected = new TreeSet<>(resources);
-    }
-
-    /** Sets whether the kernel has no DRBD module now. It may be loaded later. */
-    public void moduleIsMissing(boolean missing) {
-        moduleIsMissing = missing;
-    }
-
-    /**
-     * Updates the state of the resources.
-     *
-     * @param reported whether the stream has reported everything that exists
-     */
-    public void observe(boolean reported, Collection<DrbdResourceState> states, Instant now) {
-        complete = reported;
-        Set<String> primary = new TreeSet<>();
-        Map<String, String> missing = new TreeMap<>();
-        Set<String> names = new TreeSet<>();
-        for (DrbdResourceState state : states) {
-            String name = state.resource();
-            names.add(name);
-            if (state.role().is(Role.PRIMARY)
-                    || (!reportsRole(state.role()) && primaries.contains(name))) {
-                primary.add(name);
-            }
-            for (Peer peer : state.peers()) {
-                obstacle(peer)
-                        .ifPresent(
-                                why ->
-                                        missing.merge(
-                                                name,
-                                                peer.name() + " is " + why,
-                                                (one, other) -> one + ", " + other));
-            }
-        }
-        if (!present.containsAll(names)) {
-            appeared = now;
-        }
-        present = names;
-        primaries = primary;
-        unconnected = missing;
-        if (!open) {
-            former.observe(states);
-        }
-    }
-
-    /**
-     * DRBD 9.3.3 drops the connection if a VM opens the disk just as its resync begins, which can
-     * leave every replica Outdated.
-     */
-    private static Optional<String> obstacle(Peer peer) {
-        if (!peer.connection().is(ConnectionState.CONNECTED)) {
-            return Optional.of(peer.connection().text());
-        }
-        return peer.volumes().stream()
-                        .anyMatch(v -> v.replication().is(ReplicationState.WFBIT_MAP_T))
-                ? Optional.of("starting a resync")
-                : Optional.empty();
-    }
-
-    /** Decides about the taint. Must be called after each change and after some time. */
-    public DesiredState decide(Instant now) {
-        boolean overdue = !now.isBefore(started.plus(limit));
-        Optional<Warning> warning = Optional.empty();
-        if (!open && nodeIsKnown && (survey != null || !needsGuard())) {
-            Optional<Warning> hold = hold();
-            Map<String, String> waiting = waiting();
-            boolean ready = waiting.isEmpty() && (hasNoDrbd() || everythingIsThere(now));
-            open = hold.isEmpty() && (ready || overdue);
-            if (open && !waiting.isEmpty()) {
-                warning = Optional.of(new Warning(WarningReason.OPENED, waiting));
-            } else if (overdue) {
-                warning = hold.filter(reason -> warnedOf.addAll(reason.reasons().keySet()));
-            }
-        }
-        Set<String> memory = new TreeSet<>(primaries);
-        if (!open) {
-            memory.addAll(former.uncleared());
-        }
-        return new DesiredState(
-                !open, nodeIsKnown && complete ? Optional.of(memory) : Optional.empty(), warning);
-    }
-
-    private boolean needsGuard() {
-        return rebooted && !releasedByUser;
-    }
-
-    /** What keeps the taint beyond the timeout. */
-    private Optional<Warning> hold() {
-        Map<String, String> reasons = new TreeMap<>();
-        if (needsGuard() && !unguarded.isEmpty()) {
-            unguarded.forEach(namespace -> reasons.put(namespace, "no start guard is enforced"));
-            return Optional.of(new Warning(WarningReason.UNCONFIRMED, reasons));
-        }
-        former.held().forEach(name -> reasons.put(name, unconnected.getOrDefault(name, "")));
-        return reasons.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Warning(WarningReason.PEERS_UNSEEN, reasons));
-    }
-
-    /**
-     * Whether all resources have appeared. This follows from the topic's history, or from the time
-     * since the last one appeared.
-     */
-    private boolean everythingIsThere(Instant now) {
-        return expected != null || !now.isBefore(appeared.plus(SETTLED));
-    }
-
-    /** Whether the node takes no part in replication, as control-plane nodes usually do. */
-    private boolean hasNoDrbd() {
-        return moduleIsMissing && expected != null && expected.isEmpty();
-    }
-
-    private Map<String, String> waiting() {
-        Map<String, String> waiting = new TreeMap<>(unconnected);
-        if (hasNoDrbd()) {
-            return waiting;
-        }
-        if (!complete) {
-            waiting.put("", "DRBD has not listed its resources yet");
-        } else if (expected != null) {
-            for (String name : expected) {
-                if (!present.contains(name)) {
-                    waiting.put(name, "is not configured");
-                }
-            }
-        }
-        return waiting;
-    }
-
-    private static boolean reportsRole(Word<Role> role) {
-        return role.known().isPresent();
-    }
+  private static boolean reportsRole(Word<Role> role) {
+    return role.known().isPresent();
+  }
 }

@@ -17,20 +17,18 @@ import java.util.TreeMap;
  */
 record PushedState(Word<?> role, List<String> suspended, Map<String, List<Word<?>>> parts) {
 
-    static PushedState of(DrbdResourceState state) {
-        Map<String, List<Word<?>>> parts = new TreeMap<>();
-        for (Volume volume : state.volumes()) {
-            parts.put("volume " + volume.volume() + " " + volume.quorum(), List.of(volume.disk()));
-        }
-        for (Peer peer : state.peers()) {
-            String name = "peer " + peer.nodeId() + " " + peer.name();
-            parts.put(name, List.of(peer.connection(), peer.role()));
-            for (PeerVolume volume : peer.volumes()) {
-                parts.put(
-                        name + " " + volume.volume(),
-                        List.of(volume.replication(), volume.peerDisk()));
-            }
-        }
-        return new PushedState(state.role(), state.suspended(), parts);
+  static PushedState of(DrbdResourceState state) {
+    Map<String, List<Word<?>>> parts = new TreeMap<>();
+    for (Volume volume : state.volumes()) {
+      parts.put("volume " + volume.volume() + " " + volume.quorum(), List.of(volume.disk()));
     }
+    for (Peer peer : state.peers()) {
+      String name = "peer " + peer.nodeId() + " " + peer.name();
+      parts.put(name, List.of(peer.connection(), peer.role()));
+      for (PeerVolume volume : peer.volumes()) {
+        parts.put(name + " " + volume.volume(), List.of(volume.replication(), volume.peerDisk()));
+      }
+    }
+    return new PushedState(state.role(), state.suspended(), parts);
+  }
 }

@@ -15,28 +15,28 @@ import java.util.Set;
  */
 public final class RecentDemotions {
 
-    private static final Duration RECENT = Duration.ofMillis(500);
+  private static final Duration RECENT = Duration.ofMillis(500);
 
-    private final Set<String> withPrimary = new HashSet<>();
-    private Instant until = Instant.MIN;
+  private final Set<String> withPrimary = new HashSet<>();
+  private Instant until = Instant.MIN;
 
-    /**
-     * @param state empty: the resource is gone
-     */
-    public void changed(String resource, Optional<DrbdResourceState> state, Instant now) {
-        if (state.filter(RecentDemotions::hasPrimary).isPresent()) {
-            withPrimary.add(resource);
-        } else if (withPrimary.remove(resource)) {
-            until = now.plus(RECENT);
-        }
+  /**
+   * @param state empty: the resource is gone
+   */
+  public void changed(String resource, Optional<DrbdResourceState> state, Instant now) {
+    if (state.filter(RecentDemotions::hasPrimary).isPresent()) {
+      withPrimary.add(resource);
+    } else if (withPrimary.remove(resource)) {
+      until = now.plus(RECENT);
     }
+  }
 
-    public boolean any(Instant now) {
-        return now.isBefore(until);
-    }
+  public boolean any(Instant now) {
+    return now.isBefore(until);
+  }
 
-    private static boolean hasPrimary(DrbdResourceState state) {
-        return state.role().is(Role.PRIMARY)
-                || state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
-    }
+  private static boolean hasPrimary(DrbdResourceState state) {
+    return state.role().is(Role.PRIMARY)
+        || state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
+  }
 }

@@ -11,29 +11,29 @@ import org.jspecify.annotations.Nullable;
  */
 public record ResourceOptions(Options resource, Map<Integer, Peer> peers) {
 
-    /**
-     * The options of a connection.
-     *
-     * @param protocol {@code A}, {@code B} or {@code C}
-     * @param tiebreaker {@code peer-tiebreaker}; absent before DRBD 9.3.1
-     */
-    public record Peer(
-            @Nullable String protocol,
-            @Nullable Boolean allowTwoPrimaries,
-            @Nullable Boolean tiebreaker) {
+  /**
+   * The options of a connection.
+   *
+   * @param protocol {@code A}, {@code B} or {@code C}
+   * @param tiebreaker {@code peer-tiebreaker}; absent before DRBD 9.3.1
+   */
+  public record Peer(
+      @Nullable String protocol,
+      @Nullable Boolean allowTwoPrimaries,
+      @Nullable Boolean tiebreaker) {
 
-        public Peer(@Nullable String protocol, @Nullable Boolean allowTwoPrimaries) {
-            this(protocol, allowTwoPrimaries, null);
-        }
+    public Peer(@Nullable String protocol, @Nullable Boolean allowTwoPrimaries) {
+      this(protocol, allowTwoPrimaries, null);
     }
+  }
 
-    private static final ResourceOptions.Peer NOTHING = new ResourceOptions.Peer(null, null);
+  private static final ResourceOptions.Peer NOTHING = new ResourceOptions.Peer(null, null);
 
-    public ResourceOptions {
-        peers = Map.copyOf(peers);
-    }
+  public ResourceOptions {
+    peers = Map.copyOf(peers);
+  }
 
-    Peer peer(int nodeId) {
-        return peers.getOrDefault(nodeId, NOTHING);
-    }
+  Peer peer(int nodeId) {
+    return peers.getOrDefault(nodeId, NOTHING);
+  }
 }

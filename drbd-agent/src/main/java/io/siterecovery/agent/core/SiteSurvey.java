@@ -10,10 +10,10 @@ import java.util.Set;
  */
 public record SiteSurvey(Set<String> guarded, Set<String> unguarded) {
 
-    public static final SiteSurvey RELEASED = new SiteSurvey(Set.of(), Set.of());
+  public static final SiteSurvey RELEASED = new SiteSurvey(Set.of(), Set.of());
 
-    public SiteSurvey {
-        guarded = Set.copyOf(guarded);
-        unguarded = Set.copyOf(unguarded);
-    }
+  public SiteSurvey {
+    guarded = Set.copyOf(guarded);
+    unguarded = Set.copyOf(unguarded);
+  }
 }

@@ -18,98 +18,97 @@ import org.jspecify.annotations.Nullable;
  */
 final class SyncWatch {
 
-    private final Map<Integer, BitmapWatch> bitmaps = new HashMap<>();
-    private @Nullable Boolean inSync;
-    private @Nullable Instant last;
+  private final Map<Integer, BitmapWatch> bitmaps = new HashMap<>();
+  private @Nullable Boolean inSync;
+  private @Nullable Instant last;
 
-    /**
-     * Updates the result. Must be called after each kernel event.
-     *
-     * @param at time of the event; absent if unknown
-     */
-    void observe(
-            ResourceTable.Resource resource,
-            ResourceTable.Peer peer,
-            @Nullable String protocol,
-            @Nullable Instant at) {
-        boolean synchronous = "C".equals(protocol);
-        bitmaps.keySet().retainAll(peer.volumes.keySet());
-        peer.volumes.keySet().forEach(volume -> bitmap(volume).observe(resource, peer, volume));
-        Boolean now =
-                bitmaps.values().stream().anyMatch(BitmapWatch::isVerifyNeeded)
-                        ? Boolean.FALSE
-                        : inSync(resource, peer, synchronous);
-        boolean was = Boolean.TRUE.equals(inSync);
-        if (at != null && (Boolean.TRUE.equals(now) || (was && synchronous))) {
-            last = at;
-        }
-        inSync = now;
+  /**
+   * Updates the result. Must be called after each kernel event.
+   *
+   * @param at time of the event; absent if unknown
+   */
+  void observe(
+      ResourceTable.Resource resource,
+      ResourceTable.Peer peer,
+      @Nullable String protocol,
+      @Nullable Instant at) {
+    boolean synchronous = "C".equals(protocol);
+    bitmaps.keySet().retainAll(peer.volumes.keySet());
+    peer.volumes.keySet().forEach(volume -> bitmap(volume).observe(resource, peer, volume));
+    Boolean now =
+        bitmaps.values().stream().anyMatch(BitmapWatch::isVerifyNeeded)
+            ? Boolean.FALSE
+            : inSync(resource, peer, synchronous);
+    boolean was = Boolean.TRUE.equals(inSync);
+    if (at != null && (Boolean.TRUE.equals(now) || (was && synchronous))) {
+      last = at;
     }
+    inSync = now;
+  }
 
-    /** Records that all statistics were requested at that time and have been read. */
-    void sampled(Instant at) {
-        if (Boolean.TRUE.equals(inSync) && (last == null || last.isBefore(at))) {
-            last = at;
-        }
+  /** Records that all statistics were requested at that time and have been read. */
+  void sampled(Instant at) {
+    if (Boolean.TRUE.equals(inSync) && (last == null || last.isBefore(at))) {
+      last = at;
     }
+  }
 
-    /** See {@link BitmapWatch#inherit}. What this stream took for equal disks was not. */
-    boolean inherit(int volume, PeerVolume earlier, boolean stillPrimary) {
-        boolean matters = bitmap(volume).inherit(earlier, stillPrimary);
-        if (matters) {
-            inSync = false;
-            last = null;
-        }
-        return matters;
+  /** See {@link BitmapWatch#inherit}. What this stream took for equal disks was not. */
+  boolean inherit(int volume, PeerVolume earlier, boolean stillPrimary) {
+    boolean matters = bitmap(volume).inherit(earlier, stillPrimary);
+    if (matters) {
+      inSync = false;
+      last = null;
     }
+    return matters;
+  }
 
-    BitmapWatch bitmap(int volume) {
-        return bitmaps.computeIfAbsent(volume, _ -> new BitmapWatch());
-    }
+  BitmapWatch bitmap(int volume) {
+    return bitmaps.computeIfAbsent(volume, _ -> new BitmapWatch());
+  }
 
-    @Nullable Boolean inSync() {
-        return inSync;
-    }
+  @Nullable Boolean inSync() {
+    return inSync;
+  }
 
-    /** When the peer was last in sync; absent while it is, or if it never was. */
-    @Nullable Instant lastInSync() {
-        return Boolean.TRUE.equals(inSync) ? null : last;
-    }
+  /** When the peer was last in sync; absent while it is, or if it never was. */
+  @Nullable Instant lastInSync() {
+    return Boolean.TRUE.equals(inSync) ? null : last;
+  }
 
-    private static @Nullable Boolean inSync(
-            ResourceTable.Resource resource, ResourceTable.Peer peer, boolean synchronous) {
-        if (peer.volumes.isEmpty()
-                || peer.volumes.values().stream()
-                        .allMatch(volume -> volume.is(Key.PEER_CLIENT, true))) {
-            return null;
-        }
-        if (!peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)
-                || !allUpToDate(resource, peer)) {
-            return false;
-        }
-        if (!synchronous && !peer.attributes.contains(Key.AP_IN_FLIGHT)) {
-            return null;
-        }
-        boolean known = true;
-        boolean clean = synchronous || peer.attributes.isZero(Key.AP_IN_FLIGHT);
-        for (Attributes volume : peer.volumes.values()) {
-            known &= volume.contains(Key.OUT_OF_SYNC);
-            clean &= volume.isZero(Key.OUT_OF_SYNC);
-        }
-        return known ? clean : null;
+  private static @Nullable Boolean inSync(
+      ResourceTable.Resource resource, ResourceTable.Peer peer, boolean synchronous) {
+    if (peer.volumes.isEmpty()
+        || peer.volumes.values().stream().allMatch(volume -> volume.is(Key.PEER_CLIENT, true))) {
+      return null;
     }
+    if (!peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)
+        || !allUpToDate(resource, peer)) {
+      return false;
+    }
+    if (!synchronous && !peer.attributes.contains(Key.AP_IN_FLIGHT)) {
+      return null;
+    }
+    boolean known = true;
+    boolean clean = synchronous || peer.attributes.isZero(Key.AP_IN_FLIGHT);
+    for (Attributes volume : peer.volumes.values()) {
+      known &= volume.contains(Key.OUT_OF_SYNC);
+      clean &= volume.isZero(Key.OUT_OF_SYNC);
+    }
+    return known ? clean : null;
+  }
 
-    private static boolean allUpToDate(ResourceTable.Resource resource, ResourceTable.Peer peer) {
-        for (Map.Entry<Integer, Attributes> entry : peer.volumes.entrySet()) {
-            Attributes there = entry.getValue();
-            Attributes here = resource.volumes.get(entry.getKey());
-            if (here == null
-                    || !here.is(Key.DISK, DiskState.UP_TO_DATE)
-                    || !there.is(Key.PEER_DISK, DiskState.UP_TO_DATE)
-                    || !there.is(Key.REPLICATION, ReplicationState.ESTABLISHED)) {
-                return false;
-            }
-        }
-        return true;
+  private static boolean allUpToDate(ResourceTable.Resource resource, ResourceTable.Peer peer) {
+    for (Map.Entry<Integer, Attributes> entry : peer.volumes.entrySet()) {
+      Attributes there = entry.getValue();
+      Attributes here = resource.volumes.get(entry.getKey());
+      if (here == null
+          || !here.is(Key.DISK, DiskState.UP_TO_DATE)
+          || !there.is(Key.PEER_DISK, DiskState.UP_TO_DATE)
+          || !there.is(Key.REPLICATION, ReplicationState.ESTABLISHED)) {
+        return false;
+      }
     }
+    return true;
+  }
 }

@@ -8,29 +8,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicProgress {
 
-    private @Nullable Long acknowledged;
+  private @Nullable Long acknowledged;
 
-    /** The last acknowledged offset when no record was waiting. */
-    private @Nullable Long settled;
+  /** The last acknowledged offset when no record was waiting. */
+  private @Nullable Long settled;
 
-    /**
-     * @return whether the topic is a new one
-     */
-    public boolean arrived(long offset) {
-        boolean isNew = acknowledged != null && offset < acknowledged;
-        if (isNew) {
-            settled = null;
-        }
-        acknowledged = offset;
-        return isNew;
+  /**
+   * @return whether the topic is a new one
+   */
+  public boolean arrived(long offset) {
+    boolean isNew = acknowledged != null && offset < acknowledged;
+    if (isNew) {
+      settled = null;
     }
+    acknowledged = offset;
+    return isNew;
+  }
 
-    /** No record is waiting: later heartbeats cover all records up to here. */
-    public void settle() {
-        settled = acknowledged;
-    }
+  /** No record is waiting: later heartbeats cover all records up to here. */
+  public void settle() {
+    settled = acknowledged;
+  }
 
-    public @Nullable Long settled() {
-        return settled;
-    }
+  public @Nullable Long settled() {
+    return settled;
+  }
 }

@@ -10,49 +10,48 @@ import org.jspecify.annotations.Nullable;
 /** Detects changes of a resource that need a reaction. */
 final class Transitions {
 
-    /**
-     * Whether a role became Secondary, here or on a peer. A planned failover then waits for the
-     * statistics.
-     */
-    static boolean demoted(DrbdResourceState before, DrbdResourceState now) {
-        return becameSecondary(before.role(), now.role())
-                || now.peers().stream()
-                        .anyMatch(
-                                peer -> {
-                                    Peer old = peer(before, peer.nodeId());
-                                    return old != null && becameSecondary(old.role(), peer.role());
-                                });
-    }
+  /**
+   * Whether a role became Secondary, here or on a peer. A planned failover then waits for the
+   * statistics.
+   */
+  static boolean demoted(DrbdResourceState before, DrbdResourceState now) {
+    return becameSecondary(before.role(), now.role())
+        || now.peers().stream()
+            .anyMatch(
+                peer -> {
+                  Peer old = peer(before, peer.nodeId());
+                  return old != null && becameSecondary(old.role(), peer.role());
+                });
+  }
 
-    /**
-     * Whether options may have changed. They are set before an object appears; network options are
-     * set before it connects.
-     */
-    static boolean mayBeReconfigured(@Nullable DrbdResourceState before, DrbdResourceState now) {
-        return before == null
-                || now.peers().stream()
-                        .anyMatch(
-                                peer -> {
-                                    Peer old = peer(before, peer.nodeId());
-                                    return old == null
-                                            || (peer.connection().is(ConnectionState.CONNECTED)
-                                                    && !old.connection()
-                                                            .is(ConnectionState.CONNECTED));
-                                });
-    }
+  /**
+   * Whether options may have changed. They are set before an object appears; network options are
+   * set before it connects.
+   */
+  static boolean mayBeReconfigured(@Nullable DrbdResourceState before, DrbdResourceState now) {
+    return before == null
+        || now.peers().stream()
+            .anyMatch(
+                peer -> {
+                  Peer old = peer(before, peer.nodeId());
+                  return old == null
+                      || (peer.connection().is(ConnectionState.CONNECTED)
+                          && !old.connection().is(ConnectionState.CONNECTED));
+                });
+  }
 
-    private static boolean becameSecondary(Word<Role> before, Word<Role> now) {
-        return before.is(Role.PRIMARY) && now.is(Role.SECONDARY);
-    }
+  private static boolean becameSecondary(Word<Role> before, Word<Role> now) {
+    return before.is(Role.PRIMARY) && now.is(Role.SECONDARY);
+  }
 
-    private static @Nullable Peer peer(DrbdResourceState state, int nodeId) {
-        for (Peer peer : state.peers()) {
-            if (peer.nodeId() == nodeId) {
-                return peer;
-            }
-        }
-        return null;
+  private static @Nullable Peer peer(DrbdResourceState state, int nodeId) {
+    for (Peer peer : state.peers()) {
+      if (peer.nodeId() == nodeId) {
+        return peer;
+      }
     }
+    return null;
+  }
 
-    private Transitions() {}
+  private Transitions() {}
 }

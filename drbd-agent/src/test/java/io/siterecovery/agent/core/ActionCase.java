@@ -19,116 +19,111 @@ import org.jspecify.annotations.Nullable;
 /** A request and a node on which it may run. A test changes one field. */
 final class ActionCase {
 
-    static final Instant NOW = Instant.parse("2026-12-26T23:14:00Z");
+  static final Instant NOW = Instant.parse("2026-12-26T23:14:00Z");
 
-    // The two sides of a recorded split brain.
-    static final Generation LOSER = new Generation("2919219B4343DDFA", "3AD43751975F1AC6", 6268);
-    static final Generation WINNER = new Generation("6553B3FB6E500F76", "3AD43751975F1AC6", 900);
+  // The two sides of a recorded split brain.
+  static final Generation LOSER = new Generation("2919219B4343DDFA", "3AD43751975F1AC6", 6268);
+  static final Generation WINNER = new Generation("6553B3FB6E500F76", "3AD43751975F1AC6", 900);
 
-    String id = "a1";
-    String action;
-    String node = "n1";
-    String incarnation = "i1";
-    String group = "web";
-    long epoch = 5;
-    Instant expiresAt = NOW.plusSeconds(1);
-    @Nullable PeerRef peer = new PeerRef("far", 1);
-    boolean outdatedAllowed;
-    @Nullable Long approvedBytes;
-    @Nullable Generation approved = LOSER;
-    @Nullable Generation winner = WINNER;
+  String id = "a1";
+  String action;
+  String node = "n1";
+  String incarnation = "i1";
+  String group = "web";
+  long epoch = 5;
+  Instant expiresAt = NOW.plusSeconds(1);
+  @Nullable PeerRef peer = new PeerRef("far", 1);
+  boolean outdatedAllowed;
+  @Nullable Long approvedBytes;
+  @Nullable Generation approved = LOSER;
+  @Nullable Generation winner = WINNER;
 
-    String resource = "role:Secondary suspended:no";
-    String device = "disk:UpToDate open:no quorum:no";
-    String far = "connection:Connecting role:Unknown";
-    String farVolume = "replication:Off peer-disk:DUnknown";
-    String near = "connection:Connected role:Secondary";
-    String nearVolume = "replication:Established peer-disk:Diskless";
-    @Nullable Generation own = LOSER;
-    boolean exists = true;
-    Optional<Owner> owner = Optional.of(new Owner("prod", "shop"));
-    ActionHistory history = ActionHistory.EMPTY;
-    Set<Integer> peersBehind = Set.of(1);
+  String resource = "role:Secondary suspended:no";
+  String device = "disk:UpToDate open:no quorum:no";
+  String far = "connection:Connecting role:Unknown";
+  String farVolume = "replication:Off peer-disk:DUnknown";
+  String near = "connection:Connected role:Secondary";
+  String nearVolume = "replication:Established peer-disk:Diskless";
+  @Nullable Generation own = LOSER;
+  boolean exists = true;
+  Optional<Owner> owner = Optional.of(new Owner("prod", "shop"));
+  ActionHistory history = ActionHistory.EMPTY;
+  Set<Integer> peersBehind = Set.of(1);
 
-    ActionCase(DrbdAction action) {
-        this.action = action.word();
-        switch (action) {
-            case REGAIN_QUORUM -> {}
-            case RELEASE_FROZEN_SOURCE -> {
-                resource = "role:Primary suspended:quorum";
-                device = "disk:UpToDate open:yes quorum:no";
-            }
-            case DEMOTE -> resource = "role:Primary suspended:no";
-            case RECONNECT, VERIFY, RESYNC -> {
-                far = "connection:Connected role:Secondary";
-                farVolume = "replication:Established peer-disk:UpToDate";
-            }
-            case CONNECT, DISCARD_DIVERGED_DATA -> far = "connection:StandAlone role:Unknown";
-        }
+  ActionCase(DrbdAction action) {
+    this.action = action.word();
+    switch (action) {
+      case REGAIN_QUORUM -> {}
+      case RELEASE_FROZEN_SOURCE -> {
+        resource = "role:Primary suspended:quorum";
+        device = "disk:UpToDate open:yes quorum:no";
+      }
+      case DEMOTE -> resource = "role:Primary suspended:no";
+      case RECONNECT, VERIFY, RESYNC -> {
+        far = "connection:Connected role:Secondary";
+        farVolume = "replication:Established peer-disk:UpToDate";
+      }
+      case CONNECT, DISCARD_DIVERGED_DATA -> far = "connection:StandAlone role:Unknown";
     }
+  }
 
-    DrbdActionRequest request() {
-        return new DrbdActionRequest(
-                id,
-                Word.parse(DrbdAction.class, action),
-                node,
-                "r0",
-                peer,
-                incarnation,
-                "prod",
-                "shop",
-                group,
-                "uid",
-                epoch,
-                new Expected(
-                        List.of(new PeerRef("far", 1)),
-                        outdatedAllowed,
-                        approved,
-                        winner,
-                        approvedBytes,
-                        null),
-                NOW.minusSeconds(1),
-                expiresAt,
-                "jane");
-    }
+  DrbdActionRequest request() {
+    return new DrbdActionRequest(
+        id,
+        Word.parse(DrbdAction.class, action),
+        node,
+        "r0",
+        peer,
+        incarnation,
+        "prod",
+        "shop",
+        group,
+        "uid",
+        epoch,
+        new Expected(
+            List.of(new PeerRef("far", 1)), outdatedAllowed, approved, winner, approvedBytes, null),
+        NOW.minusSeconds(1),
+        expiresAt,
+        "jane");
+  }
 
-    Local local() {
-        return new Local(
-                "n1",
-                "i1",
-                NOW,
-                exists ? Optional.of(state()) : Optional.empty(),
-                owner,
-                history,
-                peersBehind);
-    }
+  Local local() {
+    return new Local(
+        "n1",
+        "i1",
+        NOW,
+        exists ? Optional.of(state()) : Optional.empty(),
+        owner,
+        history,
+        peersBehind);
+  }
 
-    /** DRBD's names of the peers differ from the names of their Kubernetes nodes. */
-    private DrbdResourceState state() {
-        NodeView view = new NodeView("n1", "i1", new UnparsedLines());
-        """
-        exists resource name:r0 %s
-        exists device name:r0 volume:0 minor:1000 %s
-        exists connection name:r0 peer-node-id:1 conn-name:far.example.com %s
-        exists peer-device name:r0 peer-node-id:1 conn-name:far.example.com volume:0 %s
-        exists connection name:r0 peer-node-id:2 conn-name:near.example.com %s
-        exists peer-device name:r0 peer-node-id:2 conn-name:near.example.com volume:0 %s
-        exists -
-        """
-                .formatted(resource, device, far, farVolume, near, nearVolume)
-                .lines()
-                .forEach(line -> view.read(line, NOW));
-        DrbdResourceState state = view.state("r0").orElseThrow();
-        Peer first = state.peers().getFirst();
-        return state.withPeers(
-                List.of(
-                        new Peer(
-                                first.name(),
-                                first.nodeId(),
-                                first.connection(),
-                                first.role(),
-                                null,
-                                List.of(first.volumes().getFirst().withGeneration(own))),
-                        state.peers().getLast()));
-    }
+  /** DRBD's names of the peers differ from the names of their Kubernetes nodes. */
+  private DrbdResourceState state() {
+    NodeView view = new NodeView("n1", "i1", new UnparsedLines());
+    """
+    exists resource name:r0 %s
+    exists device name:r0 volume:0 minor:1000 %s
+    exists connection name:r0 peer-node-id:1 conn-name:far.example.com %s
+    exists peer-device name:r0 peer-node-id:1 conn-name:far.example.com volume:0 %s
+    exists connection name:r0 peer-node-id:2 conn-name:near.example.com %s
+    exists peer-device name:r0 peer-node-id:2 conn-name:near.example.com volume:0 %s
+    exists -
+    """
+        .formatted(resource, device, far, farVolume, near, nearVolume)
+        .lines()
+        .forEach(line -> view.read(line, NOW));
+    DrbdResourceState state = view.state("r0").orElseThrow();
+    Peer first = state.peers().getFirst();
+    return state.withPeers(
+        List.of(
+            new Peer(
+                first.name(),
+                first.nodeId(),
+                first.connection(),
+                first.role(),
+                null,
+                List.of(first.volumes().getFirst().withGeneration(own))),
+            state.peers().getLast()));
+  }
 }

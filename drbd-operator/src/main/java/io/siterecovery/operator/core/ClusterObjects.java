@@ -16,49 +16,47 @@ import java.util.stream.Stream;
  */
 public interface ClusterObjects {
 
-    Optional<PersistentVolumeClaim> claim(String name);
+  Optional<PersistentVolumeClaim> claim(String name);
 
-    Optional<Pod> pod(String name);
+  Optional<Pod> pod(String name);
 
-    Optional<PodDisruptionBudget> budget(String name);
+  Optional<PodDisruptionBudget> budget(String name);
 
-    Optional<Node> node(String name);
+  Optional<Node> node(String name);
 
-    List<Node> nodes();
+  List<Node> nodes();
 
-    Optional<PersistentVolume> volume(String name);
+  Optional<PersistentVolume> volume(String name);
 
-    Optional<StorageClass> storageClass(String name);
+  Optional<StorageClass> storageClass(String name);
 
-    /** The frontend PV of a DRBD resource. */
-    Optional<PersistentVolume> frontend(String resource);
+  /** The frontend PV of a DRBD resource. */
+  Optional<PersistentVolume> frontend(String resource);
 
-    /** The placements of all DRBDVolumes of the cluster. */
-    List<Placement> placements();
+  /** The placements of all DRBDVolumes of the cluster. */
+  List<Placement> placements();
 
-    /** The virt-launcher pods. */
-    List<Pod> vmPods();
+  /** The virt-launcher pods. */
+  List<Pod> vmPods();
 
-    /** The provisioner's last complaint about a PVC. */
-    Optional<String> provisioningFailure(PersistentVolumeClaim claim);
+  /** The provisioner's last complaint about a PVC. */
+  Optional<String> provisioningFailure(PersistentVolumeClaim claim);
 
-    default Optional<PersistentVolume> volumeOf(PersistentVolumeClaim claim) {
-        return ObjectFields.isBound(claim)
-                ? volume(claim.getSpec().getVolumeName())
-                : Optional.empty();
-    }
+  default Optional<PersistentVolume> volumeOf(PersistentVolumeClaim claim) {
+    return ObjectFields.isBound(claim) ? volume(claim.getSpec().getVolumeName()) : Optional.empty();
+  }
 
-    default Optional<StorageClass> classOf(PersistentVolumeClaim claim) {
-        return Optional.ofNullable(claim.getSpec().getStorageClassName())
-                .filter(name -> !name.isEmpty())
-                .flatMap(this::storageClass);
-    }
+  default Optional<StorageClass> classOf(PersistentVolumeClaim claim) {
+    return Optional.ofNullable(claim.getSpec().getStorageClassName())
+        .filter(name -> !name.isEmpty())
+        .flatMap(this::storageClass);
+  }
 
-    /** The node of the VM that has a PVC, also while that VM starts or shuts down. */
-    default Optional<String> nodeOfVm(String claim) {
-        return vmPods().stream()
-                .filter(pod -> !ObjectFields.hasEnded(pod) && ObjectFields.uses(pod, claim))
-                .flatMap(pod -> Stream.ofNullable(pod.getSpec().getNodeName()))
-                .findFirst();
-    }
+  /** The node of the VM that has a PVC, also while that VM starts or shuts down. */
+  default Optional<String> nodeOfVm(String claim) {
+    return vmPods().stream()
+        .filter(pod -> !ObjectFields.hasEnded(pod) && ObjectFields.uses(pod, claim))
+        .flatMap(pod -> Stream.ofNullable(pod.getSpec().getNodeName()))
+        .findFirst();
+  }
 }

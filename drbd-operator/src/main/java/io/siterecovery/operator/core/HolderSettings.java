@@ -11,8 +11,8 @@ import java.util.List;
  */
 public record HolderSettings(String image, List<String> pullSecrets, String priorityClass) {
 
-    /** Changes whenever a pull that has failed might now succeed. */
-    String source() {
-        return image + " " + pullSecrets;
-    }
+  /** Changes whenever a pull that has failed might now succeed. */
+  String source() {
+    return image + " " + pullSecrets;
+  }
 }

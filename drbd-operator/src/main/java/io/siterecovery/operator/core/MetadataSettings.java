@@ -8,5 +8,5 @@ package io.siterecovery.operator.core;
  */
 public record MetadataSettings(long minBytes, String storageClass) {
 
-    public static final MetadataSettings DEFAULT = new MetadataSettings(1L << 30, "");
+  public static final MetadataSettings DEFAULT = new MetadataSettings(1L << 30, "");
 }

@@ -8,15 +8,15 @@ import java.util.Optional;
  */
 public interface NodeFacts {
 
-    /** Empty if the kernel does not have the resource. */
-    Optional<Replica> replica();
+  /** Empty if the kernel does not have the resource. */
+  Optional<Replica> replica();
 
-    /** The holder pod's disk with this PersistentVolume. */
-    Disk disk(String volume);
+  /** The holder pod's disk with this PersistentVolume. */
+  Disk disk(String volume);
 
-    /** The stamp of DRBD's metadata on a device; empty if the device has no valid metadata. */
-    Optional<String> stamp(String device);
+  /** The stamp of DRBD's metadata on a device; empty if the device has no valid metadata. */
+  Optional<String> stamp(String device);
 
-    /** Empty until the kubelet has delivered it to the holder pod. */
-    Optional<String> secret();
+  /** Empty until the kubelet has delivered it to the holder pod. */
+  Optional<String> secret();
 }

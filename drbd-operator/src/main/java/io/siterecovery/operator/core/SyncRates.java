@@ -8,8 +8,8 @@ package io.siterecovery.operator.core;
  */
 public record SyncRates(int min, int max) {
 
-    public static final SyncRates DEFAULT = new SyncRates(20, 100);
+  public static final SyncRates DEFAULT = new SyncRates(20, 100);
 
-    /** The highest rate that DRBD accepts. */
-    public static final int LIMIT = 4096;
+  /** The highest rate that DRBD accepts. */
+  public static final int LIMIT = 4096;
 }

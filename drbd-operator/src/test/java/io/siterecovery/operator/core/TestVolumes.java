@@ -11,69 +11,69 @@ import org.jspecify.annotations.Nullable;
 /** DRBDVolumes as the control plane writes them. */
 public final class TestVolumes {
 
-    public static final long SIZE = 1L << 30;
-    public static final DrbdVolumeSpec.Peer PEER =
-            new DrbdVolumeSpec.Peer("dr", "10.0.0.2:7003", "dr-1", "db-drbd-peer");
+  public static final long SIZE = 1L << 30;
+  public static final DrbdVolumeSpec.Peer PEER =
+      new DrbdVolumeSpec.Peer("dr", "10.0.0.2:7003", "dr-1", "db-drbd-peer");
 
-    public static Volume of(DrbdVolumeSpec spec) {
-        return new Volume(
-                new ObjectMetaBuilder()
-                        .withNamespace("shop")
-                        .withName("db")
-                        .withUid("uid-1")
-                        .withGeneration(1L)
-                        .withLabels(Map.of(ApiGroups.PROTECTED_VM, "db"))
-                        .build(),
-                spec,
-                DrbdVolumeStatus.NONE);
-    }
+  public static Volume of(DrbdVolumeSpec spec) {
+    return new Volume(
+        new ObjectMetaBuilder()
+            .withNamespace("shop")
+            .withName("db")
+            .withUid("uid-1")
+            .withGeneration(1L)
+            .withLabels(Map.of(ApiGroups.PROTECTED_VM, "db"))
+            .build(),
+        spec,
+        DrbdVolumeStatus.NONE);
+  }
 
-    public static Placement placement(Volume volume) {
-        return new Placement(
-                volume.resource(),
-                "shop",
-                "db",
-                volume.uid(),
-                "node-1",
-                7000,
-                "db",
-                "pv-data",
-                "pv-metadata",
-                "holder-1",
-                "");
-    }
+  public static Placement placement(Volume volume) {
+    return new Placement(
+        volume.resource(),
+        "shop",
+        "db",
+        volume.uid(),
+        "node-1",
+        7000,
+        "db",
+        "pv-data",
+        "pv-metadata",
+        "holder-1",
+        "");
+  }
 
-    /** Where the VM runs, before it uses the frontend PVC. */
-    public static DrbdVolumeSpec source(String mode, boolean cutover) {
-        return new DrbdVolumeSpec("db", SIZE, mode, null, "C", "Primary", PEER, cutover, null, 0);
-    }
+  /** Where the VM runs, before it uses the frontend PVC. */
+  public static DrbdVolumeSpec source(String mode, boolean cutover) {
+    return new DrbdVolumeSpec("db", SIZE, mode, null, "C", "Primary", PEER, cutover, null, 0);
+  }
 
-    /** Where the VM runs, once it uses the frontend PVC. */
-    static DrbdVolumeSpec adopted(String mode, boolean cutover, DrbdVolumeSpec.Peer peer) {
-        return new DrbdVolumeSpec(null, SIZE, mode, null, "C", "Primary", peer, cutover, "db", 0);
-    }
+  /** Where the VM runs, once it uses the frontend PVC. */
+  static DrbdVolumeSpec adopted(String mode, boolean cutover, DrbdVolumeSpec.Peer peer) {
+    return new DrbdVolumeSpec(null, SIZE, mode, null, "C", "Primary", peer, cutover, "db", 0);
+  }
 
-    static DrbdVolumeSpec target(String mode, DrbdVolumeSpec.@Nullable Peer peer) {
-        return new DrbdVolumeSpec(
-                null, SIZE, mode, "slow", "C", "Secondary", peer, peer != null, null, 1);
-    }
+  static DrbdVolumeSpec target(String mode, DrbdVolumeSpec.@Nullable Peer peer) {
+    return new DrbdVolumeSpec(
+        null, SIZE, mode, "slow", "C", "Secondary", peer, peer != null, null, 1);
+  }
 
-    static Volume with(Volume volume, DrbdVolumeSpec spec) {
-        return new Volume(next(volume).build(), spec, volume.status());
-    }
+  static Volume with(Volume volume, DrbdVolumeSpec spec) {
+    return new Volume(next(volume).build(), spec, volume.status());
+  }
 
-    static Volume with(Volume volume, DrbdVolumeStatus status) {
-        return new Volume(volume.meta(), volume.spec(), status);
-    }
+  static Volume with(Volume volume, DrbdVolumeStatus status) {
+    return new Volume(volume.meta(), volume.spec(), status);
+  }
 
-    static Volume deleted(Volume volume) {
-        ObjectMeta meta = next(volume).withDeletionTimestamp("2026-01-01T00:00:00Z").build();
-        return new Volume(meta, volume.spec(), volume.status());
-    }
+  static Volume deleted(Volume volume) {
+    ObjectMeta meta = next(volume).withDeletionTimestamp("2026-01-01T00:00:00Z").build();
+    return new Volume(meta, volume.spec(), volume.status());
+  }
 
-    private static ObjectMetaBuilder next(Volume volume) {
-        return volume.meta().edit().withGeneration(volume.generation() + 1);
-    }
+  private static ObjectMetaBuilder next(Volume volume) {
+    return volume.meta().edit().withGeneration(volume.generation() + 1);
+  }
 
-    private TestVolumes() {}
+  private TestVolumes() {}
 }

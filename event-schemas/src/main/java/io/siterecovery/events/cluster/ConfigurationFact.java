@@ -6,9 +6,8 @@ package io.siterecovery.events.cluster;
  */
 public record ConfigurationFact(ObjectMeta meta) implements ClusterFact {
 
-    /**
-     * Network annotation that names the device each attachment consumes on the node, as with
-     * SR-IOV.
-     */
-    public static final String NETWORK_DEVICE = "k8s.v1.cni.cncf.io/resourceName";
+  /**
+   * Network annotation that names the device each attachment consumes on the node, as with SR-IOV.
+   */
+  public static final String NETWORK_DEVICE = "k8s.v1.cni.cncf.io/resourceName";
 }

@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param labels absent if it has none
  */
 public record CustomResourceFact(
-        ObjectMeta meta,
-        List<String> finalizers,
-        JsonNode spec,
-        JsonNode status,
-        @Nullable Map<String, String> labels)
-        implements ClusterFact {
+    ObjectMeta meta,
+    List<String> finalizers,
+    JsonNode spec,
+    JsonNode status,
+    @Nullable Map<String, String> labels)
+    implements ClusterFact {
 
-    public CustomResourceFact {
-        finalizers = List.copyOf(finalizers);
-        labels = labels == null || labels.isEmpty() ? null : Map.copyOf(labels);
-    }
+  public CustomResourceFact {
+    finalizers = List.copyOf(finalizers);
+    labels = labels == null || labels.isEmpty() ? null : Map.copyOf(labels);
+  }
 
-    public CustomResourceFact(
-            ObjectMeta meta, List<String> finalizers, JsonNode spec, JsonNode status) {
-        this(meta, finalizers, spec, status, null);
-    }
+  public CustomResourceFact(
+      ObjectMeta meta, List<String> finalizers, JsonNode spec, JsonNode status) {
+    this(meta, finalizers, spec, status, null);
+  }
 }

@@ -10,31 +10,31 @@ package io.siterecovery.events.cluster;
  */
 public record FactKey(String cluster, String kind, String namespace, String name) {
 
-    public static final String QUORUM = "quorum";
+  public static final String QUORUM = "quorum";
 
-    /** The key of a cluster's reachability is the cluster's name alone. */
-    public static FactKey reachability(String cluster) {
-        return new FactKey(cluster, "", "", "");
-    }
+  /** The key of a cluster's reachability is the cluster's name alone. */
+  public static FactKey reachability(String cluster) {
+    return new FactKey(cluster, "", "", "");
+  }
 
-    public boolean isReachability() {
-        return kind.isEmpty();
-    }
+  public boolean isReachability() {
+    return kind.isEmpty();
+  }
 
-    /**
-     * @throws IllegalArgumentException if the text has neither one nor four parts
-     */
-    public static FactKey parse(String text) {
-        String[] parts = text.split("/", -1);
-        return switch (parts.length) {
-            case 1 -> reachability(parts[0]);
-            case 4 -> new FactKey(parts[0], parts[1], parts[2], parts[3]);
-            default -> throw new IllegalArgumentException("not a fact key: " + text);
-        };
-    }
+  /**
+   * @throws IllegalArgumentException if the text has neither one nor four parts
+   */
+  public static FactKey parse(String text) {
+    String[] parts = text.split("/", -1);
+    return switch (parts.length) {
+      case 1 -> reachability(parts[0]);
+      case 4 -> new FactKey(parts[0], parts[1], parts[2], parts[3]);
+      default -> throw new IllegalArgumentException("not a fact key: " + text);
+    };
+  }
 
-    @Override
-    public String toString() {
-        return isReachability() ? cluster : cluster + "/" + kind + "/" + namespace + "/" + name;
-    }
+  @Override
+  public String toString() {
+    return isReachability() ? cluster : cluster + "/" + kind + "/" + namespace + "/" + name;
+  }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  */
 public record FenceFact(ObjectMeta meta, Map<String, String> claims) implements ClusterFact {
 
-    public FenceFact {
-        claims = Map.copyOf(claims);
-    }
+  public FenceFact {
+    claims = Map.copyOf(claims);
+  }
 }

@@ -19,44 +19,43 @@ import org.jspecify.annotations.Nullable;
  * @param vcpus the guest's CPUs; absent if the VM states no memory
  */
 public record HostNeeds(
-        @Nullable List<String> processor,
-        @Nullable List<String> tolerations,
-        @Nullable Map<String, Long> amounts,
-        @Nullable List<String> apart,
-        @Nullable List<String> beside,
-        @Nullable PodSize launcher,
-        @Nullable Integer vcpus) {
+    @Nullable List<String> processor,
+    @Nullable List<String> tolerations,
+    @Nullable Map<String, Long> amounts,
+    @Nullable List<String> apart,
+    @Nullable List<String> beside,
+    @Nullable PodSize launcher,
+    @Nullable Integer vcpus) {
 
-    /** Older versions of KubeVirt do not list the machine types of a node. */
-    public static final String MACHINE_TYPE = "machine-type/";
+  /** Older versions of KubeVirt do not list the machine types of a node. */
+  public static final String MACHINE_TYPE = "machine-type/";
 
-    /** A node that lists none of these features may still have them. */
-    public static final String HYPERV = "hyperv/";
+  /** A node that lists none of these features may still have them. */
+  public static final String HYPERV = "hyperv/";
 
-    public static final HostNeeds NONE = new HostNeeds(null, null, null);
+  public static final HostNeeds NONE = new HostNeeds(null, null, null);
 
-    public HostNeeds(
-            @Nullable List<String> processor,
-            @Nullable List<String> tolerations,
-            @Nullable Map<String, Long> amounts) {
-        this(processor, tolerations, amounts, null, null);
-    }
+  public HostNeeds(
+      @Nullable List<String> processor,
+      @Nullable List<String> tolerations,
+      @Nullable Map<String, Long> amounts) {
+    this(processor, tolerations, amounts, null, null);
+  }
 
-    public HostNeeds(
-            @Nullable List<String> processor,
-            @Nullable List<String> tolerations,
-            @Nullable Map<String, Long> amounts,
-            @Nullable List<String> apart,
-            @Nullable List<String> beside) {
-        this(processor, tolerations, amounts, apart, beside, null, null);
-    }
+  public HostNeeds(
+      @Nullable List<String> processor,
+      @Nullable List<String> tolerations,
+      @Nullable Map<String, Long> amounts,
+      @Nullable List<String> apart,
+      @Nullable List<String> beside) {
+    this(processor, tolerations, amounts, apart, beside, null, null);
+  }
 
-    public HostNeeds {
-        processor = processor == null || processor.isEmpty() ? null : List.copyOf(processor);
-        tolerations =
-                tolerations == null || tolerations.isEmpty() ? null : List.copyOf(tolerations);
-        amounts = amounts == null || amounts.isEmpty() ? null : Map.copyOf(amounts);
-        apart = apart == null || apart.isEmpty() ? null : List.copyOf(apart);
-        beside = beside == null || beside.isEmpty() ? null : List.copyOf(beside);
-    }
+  public HostNeeds {
+    processor = processor == null || processor.isEmpty() ? null : List.copyOf(processor);
+    tolerations = tolerations == null || tolerations.isEmpty() ? null : List.copyOf(tolerations);
+    amounts = amounts == null || amounts.isEmpty() ? null : Map.copyOf(amounts);
+    apart = apart == null || apart.isEmpty() ? null : List.copyOf(apart);
+    beside = beside == null || beside.isEmpty() ? null : List.copyOf(beside);
+  }
 }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param size absent in records of older versions
  */
 public record LauncherPodFact(
-        ObjectMeta meta, String vm, String phase, @Nullable String node, @Nullable PodSize size)
-        implements ClusterFact {
+    ObjectMeta meta, String vm, String phase, @Nullable String node, @Nullable PodSize size)
+    implements ClusterFact {
 
-    public LauncherPodFact(ObjectMeta meta, String vm, String phase, @Nullable String node) {
-        this(meta, vm, phase, node, null);
-    }
+  public LauncherPodFact(ObjectMeta meta, String vm, String phase, @Nullable String node) {
+    this(meta, vm, phase, node, null);
+  }
 }

@@ -15,67 +15,67 @@ import org.jspecify.annotations.Nullable;
  * @param bootId empty until the kubelet reports one; absent in records of older versions
  */
 public record NodeFact(
-        ObjectMeta meta,
-        boolean ready,
-        boolean unschedulable,
-        List<String> taints,
-        @Nullable Map<String, String> labels,
-        @Nullable String processor,
-        @Nullable Map<String, Long> allocatable,
-        @Nullable String bootId)
-        implements ClusterFact {
+    ObjectMeta meta,
+    boolean ready,
+    boolean unschedulable,
+    List<String> taints,
+    @Nullable Map<String, String> labels,
+    @Nullable String processor,
+    @Nullable Map<String, Long> allocatable,
+    @Nullable String bootId)
+    implements ClusterFact {
 
-    public NodeFact {
-        taints = List.copyOf(taints);
-        labels = labels == null ? null : Map.copyOf(labels);
-        // Several thousand characters, and identical on nodes with the same hardware.
-        processor = processor == null ? null : processor.intern();
-        allocatable = allocatable == null ? null : Map.copyOf(allocatable);
-    }
+  public NodeFact {
+    taints = List.copyOf(taints);
+    labels = labels == null ? null : Map.copyOf(labels);
+    // Several thousand characters, and identical on nodes with the same hardware.
+    processor = processor == null ? null : processor.intern();
+    allocatable = allocatable == null ? null : Map.copyOf(allocatable);
+  }
 
-    public NodeFact(
-            ObjectMeta meta,
-            boolean ready,
-            boolean unschedulable,
-            List<String> taints,
-            @Nullable Map<String, String> labels) {
-        this(meta, ready, unschedulable, taints, labels, null, null);
-    }
+  public NodeFact(
+      ObjectMeta meta,
+      boolean ready,
+      boolean unschedulable,
+      List<String> taints,
+      @Nullable Map<String, String> labels) {
+    this(meta, ready, unschedulable, taints, labels, null, null);
+  }
 
-    public NodeFact(
-            ObjectMeta meta,
-            boolean ready,
-            boolean unschedulable,
-            List<String> taints,
-            @Nullable Map<String, String> labels,
-            @Nullable String processor,
-            @Nullable Map<String, Long> allocatable) {
-        this(meta, ready, unschedulable, taints, labels, processor, allocatable, null);
-    }
+  public NodeFact(
+      ObjectMeta meta,
+      boolean ready,
+      boolean unschedulable,
+      List<String> taints,
+      @Nullable Map<String, String> labels,
+      @Nullable String processor,
+      @Nullable Map<String, Long> allocatable) {
+    this(meta, ready, unschedulable, taints, labels, processor, allocatable, null);
+  }
 
-    public NodeFact(ObjectMeta meta, boolean ready, boolean unschedulable, List<String> taints) {
-        this(meta, ready, unschedulable, taints, null);
-    }
+  public NodeFact(ObjectMeta meta, boolean ready, boolean unschedulable, List<String> taints) {
+    this(meta, ready, unschedulable, taints, null);
+  }
 
-    /** Keys of its taints, without value and effect. */
-    public List<String> taintKeys() {
-        return taints.stream().map(NodeFact::key).distinct().toList();
-    }
+  /** Keys of its taints, without value and effect. */
+  public List<String> taintKeys() {
+    return taints.stream().map(NodeFact::key).distinct().toList();
+  }
 
-    /** The same node without any taint of these keys. */
-    public NodeFact without(Set<String> keys) {
-        return new NodeFact(
-                meta,
-                ready,
-                unschedulable,
-                taints.stream().filter(t -> !keys.contains(key(t))).toList(),
-                labels,
-                processor,
-                allocatable,
-                bootId);
-    }
+  /** The same node without any taint of these keys. */
+  public NodeFact without(Set<String> keys) {
+    return new NodeFact(
+        meta,
+        ready,
+        unschedulable,
+        taints.stream().filter(t -> !keys.contains(key(t))).toList(),
+        labels,
+        processor,
+        allocatable,
+        bootId);
+  }
 
-    private static String key(String taint) {
-        return taint.split("[=:]", 2)[0];
-    }
+  private static String key(String taint) {
+    return taint.split("[=:]", 2)[0];
+  }
 }

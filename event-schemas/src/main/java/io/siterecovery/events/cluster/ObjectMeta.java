@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param annotations only those with the prefix {@code siterecovery.trilio.io/}
  */
 public record ObjectMeta(
-        String uid,
-        String resourceVersion,
-        long generation,
-        Instant createdAt,
-        @Nullable Instant deletedAt,
-        Map<String, String> annotations) {
+    String uid,
+    String resourceVersion,
+    long generation,
+    Instant createdAt,
+    @Nullable Instant deletedAt,
+    Map<String, String> annotations) {
 
-    public ObjectMeta {
-        annotations = Map.copyOf(annotations);
-    }
+  public ObjectMeta {
+    annotations = Map.copyOf(annotations);
+  }
 
-    public boolean deleting() {
-        return deletedAt != null;
-    }
+  public boolean deleting() {
+    return deletedAt != null;
+  }
 }

@@ -12,22 +12,22 @@ import org.jspecify.annotations.Nullable;
  *     without {@code volumeMode: Block}); otherwise absent
  */
 public record PersistentVolumeClaimFact(
-        ObjectMeta meta,
-        @Nullable String storageClass,
-        @Nullable String volumeName,
-        String phase,
-        @Nullable String digest,
-        @Nullable String stateOf,
-        @Nullable Boolean sharedFiles)
-        implements ClusterFact {
+    ObjectMeta meta,
+    @Nullable String storageClass,
+    @Nullable String volumeName,
+    String phase,
+    @Nullable String digest,
+    @Nullable String stateOf,
+    @Nullable Boolean sharedFiles)
+    implements ClusterFact {
 
-    public PersistentVolumeClaimFact(
-            ObjectMeta meta,
-            @Nullable String storageClass,
-            @Nullable String volumeName,
-            String phase,
-            @Nullable String digest,
-            @Nullable String stateOf) {
-        this(meta, storageClass, volumeName, phase, digest, stateOf, null);
-    }
+  public PersistentVolumeClaimFact(
+      ObjectMeta meta,
+      @Nullable String storageClass,
+      @Nullable String volumeName,
+      String phase,
+      @Nullable String digest,
+      @Nullable String stateOf) {
+    this(meta, storageClass, volumeName, phase, digest, stateOf, null);
+  }
 }

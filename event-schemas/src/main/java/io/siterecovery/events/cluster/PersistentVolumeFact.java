@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
  *     of older versions
  */
 public record PersistentVolumeFact(
-        ObjectMeta meta,
-        @Nullable String driver,
-        @Nullable String volumeHandle,
-        @Nullable String claimNamespace,
-        @Nullable String claimName,
-        String phase,
-        @Nullable String digest)
-        implements ClusterFact {
+    ObjectMeta meta,
+    @Nullable String driver,
+    @Nullable String volumeHandle,
+    @Nullable String claimNamespace,
+    @Nullable String claimName,
+    String phase,
+    @Nullable String digest)
+    implements ClusterFact {
 
-    /** Stands for the driver of a volume whose DRBD resource is named by a DRBDVolume. */
-    public static final String DRBD_OPERATOR = "drbdvolumes.drbd.io";
+  /** Stands for the driver of a volume whose DRBD resource is named by a DRBDVolume. */
+  public static final String DRBD_OPERATOR = "drbdvolumes.drbd.io";
 
-    public boolean replicatedByOperator() {
-        return DRBD_OPERATOR.equals(driver);
-    }
+  public boolean replicatedByOperator() {
+    return DRBD_OPERATOR.equals(driver);
+  }
 }

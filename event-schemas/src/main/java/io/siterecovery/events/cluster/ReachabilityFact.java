@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  *     control plane's credential; otherwise absent
  */
 public record ReachabilityFact(
-        boolean reachable,
-        boolean complete,
-        Instant since,
-        String siteId,
-        String detail,
-        @Nullable Boolean credentialRejected)
-        implements ClusterFact {
+    boolean reachable,
+    boolean complete,
+    Instant since,
+    String siteId,
+    String detail,
+    @Nullable Boolean credentialRejected)
+    implements ClusterFact {
 
-    /** A fact without {@code credentialRejected}. */
-    public ReachabilityFact(
-            boolean reachable, boolean complete, Instant since, String siteId, String detail) {
-        this(reachable, complete, since, siteId, detail, null);
-    }
+  /** A fact without {@code credentialRejected}. */
+  public ReachabilityFact(
+      boolean reachable, boolean complete, Instant since, String siteId, String detail) {
+    this(reachable, complete, since, siteId, detail, null);
+  }
 }

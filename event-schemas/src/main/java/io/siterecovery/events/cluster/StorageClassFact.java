@@ -4,9 +4,9 @@ import java.util.Map;
 
 /** A StorageClass with its parameters as written. */
 public record StorageClassFact(ObjectMeta meta, String provisioner, Map<String, String> parameters)
-        implements ClusterFact {
+    implements ClusterFact {
 
-    public StorageClassFact {
-        parameters = Map.copyOf(parameters);
-    }
+  public StorageClassFact {
+    parameters = Map.copyOf(parameters);
+  }
 }

@@ -28,83 +28,83 @@ import org.jspecify.annotations.Nullable;
  *     absent if there is none
  */
 public record VirtualMachineDefinition(
-        String digest,
-        List<Need> needs,
-        List<String> openInterfaces,
-        boolean keepsState,
-        @Nullable Boolean openFirmware,
-        @Nullable List<String> nodes,
-        @Nullable HostNeeds host,
-        @Nullable List<String> discs,
-        @Nullable Map<String, Integer> replicaAffinity,
-        @Nullable Boolean ownPreferences,
-        @Nullable String managedBy) {
+    String digest,
+    List<Need> needs,
+    List<String> openInterfaces,
+    boolean keepsState,
+    @Nullable Boolean openFirmware,
+    @Nullable List<String> nodes,
+    @Nullable HostNeeds host,
+    @Nullable List<String> discs,
+    @Nullable Map<String, Integer> replicaAffinity,
+    @Nullable Boolean ownPreferences,
+    @Nullable String managedBy) {
 
-    public VirtualMachineDefinition(
-            String digest,
-            List<Need> needs,
-            List<String> openInterfaces,
-            boolean keepsState,
-            @Nullable Boolean openFirmware,
-            @Nullable List<String> nodes,
-            @Nullable HostNeeds host,
-            @Nullable List<String> discs) {
-        this(
-                digest,
-                needs,
-                openInterfaces,
-                keepsState,
-                openFirmware,
-                nodes,
-                host,
-                discs,
-                null,
-                null,
-                null);
+  public VirtualMachineDefinition(
+      String digest,
+      List<Need> needs,
+      List<String> openInterfaces,
+      boolean keepsState,
+      @Nullable Boolean openFirmware,
+      @Nullable List<String> nodes,
+      @Nullable HostNeeds host,
+      @Nullable List<String> discs) {
+    this(
+        digest,
+        needs,
+        openInterfaces,
+        keepsState,
+        openFirmware,
+        nodes,
+        host,
+        discs,
+        null,
+        null,
+        null);
+  }
+
+  public VirtualMachineDefinition(
+      String digest,
+      List<Need> needs,
+      List<String> openInterfaces,
+      boolean keepsState,
+      @Nullable Boolean openFirmware,
+      @Nullable List<String> nodes) {
+    this(digest, needs, openInterfaces, keepsState, openFirmware, nodes, null, null);
+  }
+
+  public VirtualMachineDefinition(
+      String digest,
+      List<Need> needs,
+      List<String> openInterfaces,
+      boolean keepsState,
+      @Nullable Boolean openFirmware) {
+    this(digest, needs, openInterfaces, keepsState, openFirmware, null, null, null);
+  }
+
+  public VirtualMachineDefinition {
+    needs = List.copyOf(needs);
+    openInterfaces = List.copyOf(openInterfaces);
+    nodes = nodes == null ? null : List.copyOf(nodes);
+    discs = discs == null || discs.isEmpty() ? null : List.copyOf(discs);
+    replicaAffinity =
+        replicaAffinity == null || replicaAffinity.isEmpty()
+            ? null
+            : Collections.unmodifiableMap(new TreeMap<>(replicaAffinity));
+  }
+
+  /**
+   * An object that a VM refers to.
+   *
+   * @param kind kind and API group as in {@link FactKey}
+   * @param namespace empty for cluster-scoped objects
+   * @param optional true if the VM also starts without it
+   */
+  public record Need(String kind, String namespace, String name, @Nullable Boolean optional) {
+
+    /** Whether the object is in another namespace than the VM. Only a network can be. */
+    public boolean isOutside(String vmNamespace) {
+      return !namespace.isEmpty() && !namespace.equals(vmNamespace);
     }
-
-    public VirtualMachineDefinition(
-            String digest,
-            List<Need> needs,
-            List<String> openInterfaces,
-            boolean keepsState,
-            @Nullable Boolean openFirmware,
-            @Nullable List<String> nodes) {
-        this(digest, needs, openInterfaces, keepsState, openFirmware, nodes, null, null);
-    }
-
-    public VirtualMachineDefinition(
-            String digest,
-            List<Need> needs,
-            List<String> openInterfaces,
-            boolean keepsState,
-            @Nullable Boolean openFirmware) {
-        this(digest, needs, openInterfaces, keepsState, openFirmware, null, null, null);
-    }
-
-    public VirtualMachineDefinition {
-        needs = List.copyOf(needs);
-        openInterfaces = List.copyOf(openInterfaces);
-        nodes = nodes == null ? null : List.copyOf(nodes);
-        discs = discs == null || discs.isEmpty() ? null : List.copyOf(discs);
-        replicaAffinity =
-                replicaAffinity == null || replicaAffinity.isEmpty()
-                        ? null
-                        : Collections.unmodifiableMap(new TreeMap<>(replicaAffinity));
-    }
-
-    /**
-     * An object that a VM refers to.
-     *
-     * @param kind kind and API group as in {@link FactKey}
-     * @param namespace empty for cluster-scoped objects
-     * @param optional true if the VM also starts without it
-     */
-    public record Need(String kind, String namespace, String name, @Nullable Boolean optional) {
-
-        /** Whether the object is in another namespace than the VM. Only a network can be. */
-        public boolean isOutside(String vmNamespace) {
-            return !namespace.isEmpty() && !namespace.equals(vmNamespace);
-        }
-    }
+  }
 }

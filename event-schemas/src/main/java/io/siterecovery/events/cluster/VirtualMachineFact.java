@@ -20,93 +20,85 @@ import org.jspecify.annotations.Nullable;
  *     names none
  */
 public record VirtualMachineFact(
-        ObjectMeta meta,
-        @Nullable Boolean running,
-        @Nullable String runStrategy,
-        List<String> claims,
-        List<String> unprotectable,
-        @Nullable String printableStatus,
-        @Nullable VirtualMachineDefinition definition,
-        @Nullable String problem,
-        @Nullable String lockedBy,
-        @Nullable Boolean startRequested,
-        @Nullable List<RevisionPin> pins)
-        implements ClusterFact {
+    ObjectMeta meta,
+    @Nullable Boolean running,
+    @Nullable String runStrategy,
+    List<String> claims,
+    List<String> unprotectable,
+    @Nullable String printableStatus,
+    @Nullable VirtualMachineDefinition definition,
+    @Nullable String problem,
+    @Nullable String lockedBy,
+    @Nullable Boolean startRequested,
+    @Nullable List<RevisionPin> pins)
+    implements ClusterFact {
 
-    /**
-     * A {@code revisionName} in the spec of a VM.
-     *
-     * @param field {@code instancetype} or {@code preference}
-     * @param inStatus whether the status names the same revision, so that the VM keeps it without
-     *     the pin
-     */
-    public record RevisionPin(String field, String revision, boolean inStatus) {}
+  /**
+   * A {@code revisionName} in the spec of a VM.
+   *
+   * @param field {@code instancetype} or {@code preference}
+   * @param inStatus whether the status names the same revision, so that the VM keeps it without the
+   *     pin
+   */
+  public record RevisionPin(String field, String revision, boolean inStatus) {}
 
-    public VirtualMachineFact {
-        claims = List.copyOf(claims);
-        unprotectable = List.copyOf(unprotectable);
-        pins = pins == null || pins.isEmpty() ? null : List.copyOf(pins);
-    }
+  public VirtualMachineFact {
+    claims = List.copyOf(claims);
+    unprotectable = List.copyOf(unprotectable);
+    pins = pins == null || pins.isEmpty() ? null : List.copyOf(pins);
+  }
 
-    public VirtualMachineFact(
-            ObjectMeta meta,
-            @Nullable Boolean running,
-            @Nullable String runStrategy,
-            List<String> claims,
-            List<String> unprotectable,
-            @Nullable String printableStatus,
-            @Nullable VirtualMachineDefinition definition,
-            @Nullable String problem,
-            @Nullable String lockedBy) {
-        this(
-                meta,
-                running,
-                runStrategy,
-                claims,
-                unprotectable,
-                printableStatus,
-                definition,
-                problem,
-                lockedBy,
-                null,
-                null);
-    }
+  public VirtualMachineFact(
+      ObjectMeta meta,
+      @Nullable Boolean running,
+      @Nullable String runStrategy,
+      List<String> claims,
+      List<String> unprotectable,
+      @Nullable String printableStatus,
+      @Nullable VirtualMachineDefinition definition,
+      @Nullable String problem,
+      @Nullable String lockedBy) {
+    this(
+        meta,
+        running,
+        runStrategy,
+        claims,
+        unprotectable,
+        printableStatus,
+        definition,
+        problem,
+        lockedBy,
+        null,
+        null);
+  }
 
-    public VirtualMachineFact(
-            ObjectMeta meta,
-            @Nullable Boolean running,
-            @Nullable String runStrategy,
-            List<String> claims,
-            List<String> unprotectable,
-            @Nullable String printableStatus,
-            @Nullable VirtualMachineDefinition definition) {
-        this(
-                meta,
-                running,
-                runStrategy,
-                claims,
-                unprotectable,
-                printableStatus,
-                definition,
-                null,
-                null);
-    }
+  public VirtualMachineFact(
+      ObjectMeta meta,
+      @Nullable Boolean running,
+      @Nullable String runStrategy,
+      List<String> claims,
+      List<String> unprotectable,
+      @Nullable String printableStatus,
+      @Nullable VirtualMachineDefinition definition) {
+    this(
+        meta, running, runStrategy, claims, unprotectable, printableStatus, definition, null, null);
+  }
 
-    /**
-     * Whether KubeVirt has a pending start request. It takes precedence over the spec: KubeVirt
-     * rewrites {@code Halted} to {@code Always} to fulfil it.
-     */
-    public boolean hasPendingStart() {
-        return Boolean.TRUE.equals(startRequested);
-    }
+  /**
+   * Whether KubeVirt has a pending start request. It takes precedence over the spec: KubeVirt
+   * rewrites {@code Halted} to {@code Always} to fulfil it.
+   */
+  public boolean hasPendingStart() {
+    return Boolean.TRUE.equals(startRequested);
+  }
 
-    /** The revisions that the spec names; empty if it names none. */
-    public List<RevisionPin> revisionPins() {
-        return pins == null ? List.of() : pins;
-    }
+  /** The revisions that the spec names; empty if it names none. */
+  public List<RevisionPin> revisionPins() {
+    return pins == null ? List.of() : pins;
+  }
 
-    /** Whether the spec says that the VM is powered off. See also {@link #hasPendingStart}. */
-    public boolean halted() {
-        return running != null ? !running : "Halted".equals(runStrategy);
-    }
+  /** Whether the spec says that the VM is powered off. See also {@link #hasPendingStart}. */
+  public boolean halted() {
+    return running != null ? !running : "Halted".equals(runStrategy);
+  }
 }

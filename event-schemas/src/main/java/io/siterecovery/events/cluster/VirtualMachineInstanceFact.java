@@ -18,48 +18,48 @@ import org.jspecify.annotations.Nullable;
  * @param firmwareSerial the serial number that the guest sees
  */
 public record VirtualMachineInstanceFact(
-        ObjectMeta meta,
-        String phase,
-        @Nullable String node,
-        boolean ready,
-        @Nullable Map<String, String> macs,
-        @Nullable String firmwareUuid,
-        @Nullable List<String> addedClaims,
-        @Nullable Boolean agentConnected,
-        @Nullable Map<String, Long> amounts,
-        @Nullable String firmwareSerial)
-        implements ClusterFact {
+    ObjectMeta meta,
+    String phase,
+    @Nullable String node,
+    boolean ready,
+    @Nullable Map<String, String> macs,
+    @Nullable String firmwareUuid,
+    @Nullable List<String> addedClaims,
+    @Nullable Boolean agentConnected,
+    @Nullable Map<String, Long> amounts,
+    @Nullable String firmwareSerial)
+    implements ClusterFact {
 
-    public VirtualMachineInstanceFact(
-            ObjectMeta meta,
-            String phase,
-            @Nullable String node,
-            boolean ready,
-            @Nullable Map<String, String> macs,
-            @Nullable String firmwareUuid,
-            @Nullable List<String> addedClaims,
-            @Nullable Boolean agentConnected) {
-        this(meta, phase, node, ready, macs, firmwareUuid, addedClaims, agentConnected, null, null);
-    }
+  public VirtualMachineInstanceFact(
+      ObjectMeta meta,
+      String phase,
+      @Nullable String node,
+      boolean ready,
+      @Nullable Map<String, String> macs,
+      @Nullable String firmwareUuid,
+      @Nullable List<String> addedClaims,
+      @Nullable Boolean agentConnected) {
+    this(meta, phase, node, ready, macs, firmwareUuid, addedClaims, agentConnected, null, null);
+  }
 
-    public VirtualMachineInstanceFact(
-            ObjectMeta meta,
-            String phase,
-            @Nullable String node,
-            boolean ready,
-            @Nullable Map<String, String> macs) {
-        this(meta, phase, node, ready, macs, null, null, null);
-    }
+  public VirtualMachineInstanceFact(
+      ObjectMeta meta,
+      String phase,
+      @Nullable String node,
+      boolean ready,
+      @Nullable Map<String, String> macs) {
+    this(meta, phase, node, ready, macs, null, null, null);
+  }
 
-    public boolean agentAnswers() {
-        return Boolean.TRUE.equals(agentConnected);
-    }
+  public boolean agentAnswers() {
+    return Boolean.TRUE.equals(agentConnected);
+  }
 
-    public boolean isFinal() {
-        return phase.equals("Succeeded") || phase.equals("Failed");
-    }
+  public boolean isFinal() {
+    return phase.equals("Succeeded") || phase.equals("Failed");
+  }
 
-    public boolean isRunning() {
-        return phase.equals("Running") && !meta.deleting();
-    }
+  public boolean isRunning() {
+    return phase.equals("Running") && !meta.deleting();
+  }
 }

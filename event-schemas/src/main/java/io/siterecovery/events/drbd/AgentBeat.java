@@ -22,65 +22,64 @@ import org.jspecify.annotations.Nullable;
  * @param startupTaint whether the agent taints its node at start; absent for an older agent
  */
 public record AgentBeat(
-        String node,
-        String incarnation,
-        long sequence,
-        boolean streamComplete,
-        Instant observedAt,
-        Map<String, String> versions,
-        @Nullable Long acknowledgedOffset,
-        @Nullable String stream,
-        @Nullable Long unparsedLines,
-        @Nullable Word<ActionSupport> actions,
-        @Nullable Boolean startupTaint) {
+    String node,
+    String incarnation,
+    long sequence,
+    boolean streamComplete,
+    Instant observedAt,
+    Map<String, String> versions,
+    @Nullable Long acknowledgedOffset,
+    @Nullable String stream,
+    @Nullable Long unparsedLines,
+    @Nullable Word<ActionSupport> actions,
+    @Nullable Boolean startupTaint) {
 
-    /**
-     * The {@code stream} of a node without DRBD in its kernel. Earlier reports of the node are
-     * void.
-     */
-    public static final String NO_KERNEL_MODULE = "NoKernelModule";
+  /**
+   * The {@code stream} of a node without DRBD in its kernel. Earlier reports of the node are void.
+   */
+  public static final String NO_KERNEL_MODULE = "NoKernelModule";
 
-    /** The {@code stream} of a node with DRBD 8.4, which Linux ships under the same name. */
-    public static final String OLD_KERNEL_MODULE = "OldKernelModule";
+  /** The {@code stream} of a node with DRBD 8.4, which Linux ships under the same name. */
+  public static final String OLD_KERNEL_MODULE = "OldKernelModule";
 
-    /** The {@code stream} of an agent that cannot read DRBD's state. Its log says why. */
-    public static final String FAILING = "Failing";
+  /** The {@code stream} of an agent that cannot read DRBD's state. Its log says why. */
+  public static final String FAILING = "Failing";
 
-    public AgentBeat {
-        versions = Map.copyOf(versions);
-    }
+  public AgentBeat {
+    versions = Map.copyOf(versions);
+  }
 
-    public AgentBeat(
-            String node,
-            String incarnation,
-            long sequence,
-            boolean streamComplete,
-            Instant observedAt,
-            Map<String, String> versions,
-            @Nullable Long acknowledgedOffset,
-            @Nullable String stream,
-            @Nullable Long unparsedLines) {
-        this(
-                node,
-                incarnation,
-                sequence,
-                streamComplete,
-                observedAt,
-                versions,
-                acknowledgedOffset,
-                stream,
-                unparsedLines,
-                null,
-                null);
-    }
+  public AgentBeat(
+      String node,
+      String incarnation,
+      long sequence,
+      boolean streamComplete,
+      Instant observedAt,
+      Map<String, String> versions,
+      @Nullable Long acknowledgedOffset,
+      @Nullable String stream,
+      @Nullable Long unparsedLines) {
+    this(
+        node,
+        incarnation,
+        sequence,
+        streamComplete,
+        observedAt,
+        versions,
+        acknowledgedOffset,
+        stream,
+        unparsedLines,
+        null,
+        null);
+  }
 
-    public AgentBeat(
-            String node,
-            String incarnation,
-            long sequence,
-            boolean streamComplete,
-            Instant observedAt,
-            Map<String, String> versions) {
-        this(node, incarnation, sequence, streamComplete, observedAt, versions, null, null, null);
-    }
+  public AgentBeat(
+      String node,
+      String incarnation,
+      long sequence,
+      boolean streamComplete,
+      Instant observedAt,
+      Map<String, String> versions) {
+    this(node, incarnation, sequence, streamComplete, observedAt, versions, null, null, null);
+  }
 }

@@ -19,80 +19,80 @@ import org.jspecify.annotations.Nullable;
  * @param confirmedBy the user who confirmed the action; absent if it needs no confirmation
  */
 public record DrbdActionRequest(
-        String id,
-        Word<DrbdAction> action,
-        String node,
-        String resource,
-        @Nullable PeerRef peer,
-        String incarnation,
-        String deployment,
-        String namespace,
-        String group,
-        String operation,
-        long epoch,
-        Expected expected,
-        Instant issuedAt,
-        Instant expiresAt,
-        @Nullable String confirmedBy) {
+    String id,
+    Word<DrbdAction> action,
+    String node,
+    String resource,
+    @Nullable PeerRef peer,
+    String incarnation,
+    String deployment,
+    String namespace,
+    String group,
+    String operation,
+    long epoch,
+    Expected expected,
+    Instant issuedAt,
+    Instant expiresAt,
+    @Nullable String confirmedBy) {
 
-    /** The key of the Kafka record. Agents skip the records of other nodes by it. */
-    public String key() {
-        return node + "/" + resource;
+  /** The key of the Kafka record. Agents skip the records of other nodes by it. */
+  public String key() {
+    return node + "/" + resource;
+  }
+
+  /**
+   * A peer of the resource. The agent finds it by its id, because DRBD's name for a host may differ
+   * from the name of its Kubernetes node.
+   *
+   * @param name for messages only
+   * @param nodeId DRBD's {@code peer-node-id}
+   */
+  public record PeerRef(String name, int nodeId) {
+
+    public static PeerRef of(DrbdResourceState.Peer peer) {
+      return new PeerRef(peer.name(), peer.nodeId());
+    }
+  }
+
+  /**
+   * The state that the decision was based on.
+   *
+   * @param sourceNodes peers that must not be connected
+   * @param outdatedAllowed whether an Outdated disk may be promoted
+   * @param own this node's generation when the user approved discarding it
+   * @param peer the peer's generation relative to this node
+   * @param approvedBytes how much of the peer's data a user has approved overwriting in a resync
+   * @param verifiedBytes where a verify may resume; absent if it must cover the whole disk
+   */
+  public record Expected(
+      List<PeerRef> sourceNodes,
+      boolean outdatedAllowed,
+      @Nullable Generation own,
+      @Nullable Generation peer,
+      @Nullable Long approvedBytes,
+      @Nullable Long verifiedBytes) {
+
+    /** For the actions whose checks need only the node's own state. */
+    public static final Expected NOTHING = new Expected(List.of(), false, null, null);
+
+    public Expected {
+      sourceNodes = List.copyOf(sourceNodes);
     }
 
-    /**
-     * A peer of the resource. The agent finds it by its id, because DRBD's name for a host may
-     * differ from the name of its Kubernetes node.
-     *
-     * @param name for messages only
-     * @param nodeId DRBD's {@code peer-node-id}
-     */
-    public record PeerRef(String name, int nodeId) {
-
-        public static PeerRef of(DrbdResourceState.Peer peer) {
-            return new PeerRef(peer.name(), peer.nodeId());
-        }
+    public Expected(
+        List<PeerRef> sourceNodes,
+        boolean outdatedAllowed,
+        @Nullable Generation own,
+        @Nullable Generation peer) {
+      this(sourceNodes, outdatedAllowed, own, peer, null, null);
     }
 
-    /**
-     * The state that the decision was based on.
-     *
-     * @param sourceNodes peers that must not be connected
-     * @param outdatedAllowed whether an Outdated disk may be promoted
-     * @param own this node's generation when the user approved discarding it
-     * @param peer the peer's generation relative to this node
-     * @param approvedBytes how much of the peer's data a user has approved overwriting in a resync
-     * @param verifiedBytes where a verify may resume; absent if it must cover the whole disk
-     */
-    public record Expected(
-            List<PeerRef> sourceNodes,
-            boolean outdatedAllowed,
-            @Nullable Generation own,
-            @Nullable Generation peer,
-            @Nullable Long approvedBytes,
-            @Nullable Long verifiedBytes) {
-
-        /** For the actions whose checks need only the node's own state. */
-        public static final Expected NOTHING = new Expected(List.of(), false, null, null);
-
-        public Expected {
-            sourceNodes = List.copyOf(sourceNodes);
-        }
-
-        public Expected(
-                List<PeerRef> sourceNodes,
-                boolean outdatedAllowed,
-                @Nullable Generation own,
-                @Nullable Generation peer) {
-            this(sourceNodes, outdatedAllowed, own, peer, null, null);
-        }
-
-        public static Expected approved(long bytes) {
-            return new Expected(List.of(), false, null, null, bytes, null);
-        }
-
-        public static Expected verified(long bytes) {
-            return new Expected(List.of(), false, null, null, null, bytes > 0 ? bytes : null);
-        }
+    public static Expected approved(long bytes) {
+      return new Expected(List.of(), false, null, null, bytes, null);
     }
+
+    public static Expected verified(long bytes) {
+      return new Expected(List.of(), false, null, null, null, bytes > 0 ? bytes : null);
+    }
+  }
 }

@@ -21,429 +21,429 @@ import org.jspecify.annotations.Nullable;
  * @param lastAction the outcome of the last request for this resource; absent if there was none
  */
 public record DrbdResourceState(
-        String node,
-        String resource,
-        String incarnation,
-        long sequence,
-        Instant observedAt,
+    String node,
+    String resource,
+    String incarnation,
+    long sequence,
+    Instant observedAt,
+    Word<Role> role,
+    List<String> suspended,
+    @Nullable Boolean forceIoFailures,
+    @Nullable Boolean mayPromote,
+    @Nullable Integer promotionScore,
+    List<Volume> volumes,
+    List<Peer> peers,
+    @Nullable Options options,
+    @Nullable Boolean quorumWithoutPeer,
+    @Nullable DrbdActionResult lastAction) {
+
+  public DrbdResourceState {
+    suspended = List.copyOf(suspended);
+    volumes = List.copyOf(volumes);
+    peers = List.copyOf(peers);
+  }
+
+  /** A state without {@code lastAction}. */
+  public DrbdResourceState(
+      String node,
+      String resource,
+      String incarnation,
+      long sequence,
+      Instant observedAt,
+      Word<Role> role,
+      List<String> suspended,
+      @Nullable Boolean forceIoFailures,
+      @Nullable Boolean mayPromote,
+      @Nullable Integer promotionScore,
+      List<Volume> volumes,
+      List<Peer> peers,
+      @Nullable Options options,
+      @Nullable Boolean quorumWithoutPeer) {
+    this(
+        node,
+        resource,
+        incarnation,
+        sequence,
+        observedAt,
+        role,
+        suspended,
+        forceIoFailures,
+        mayPromote,
+        promotionScore,
+        volumes,
+        peers,
+        options,
+        quorumWithoutPeer,
+        null);
+  }
+
+  /** A state without options and without {@code quorumWithoutPeer}. */
+  public DrbdResourceState(
+      String node,
+      String resource,
+      String incarnation,
+      long sequence,
+      Instant observedAt,
+      Word<Role> role,
+      List<String> suspended,
+      @Nullable Boolean forceIoFailures,
+      @Nullable Boolean mayPromote,
+      @Nullable Integer promotionScore,
+      List<Volume> volumes,
+      List<Peer> peers) {
+    this(
+        node,
+        resource,
+        incarnation,
+        sequence,
+        observedAt,
+        role,
+        suspended,
+        forceIoFailures,
+        mayPromote,
+        promotionScore,
+        volumes,
+        peers,
+        null,
+        null);
+  }
+
+  /** The same content in another record. */
+  public DrbdResourceState recorded(String name, long number, Instant at) {
+    return new DrbdResourceState(
+        node,
+        name,
+        incarnation,
+        number,
+        at,
+        role,
+        suspended,
+        forceIoFailures,
+        mayPromote,
+        promotionScore,
+        volumes,
+        peers,
+        options,
+        quorumWithoutPeer,
+        lastAction);
+  }
+
+  public DrbdResourceState withLastAction(@Nullable DrbdActionResult result) {
+    return new DrbdResourceState(
+        node,
+        resource,
+        incarnation,
+        sequence,
+        observedAt,
+        role,
+        suspended,
+        forceIoFailures,
+        mayPromote,
+        promotionScore,
+        volumes,
+        peers,
+        options,
+        quorumWithoutPeer,
+        result);
+  }
+
+  public DrbdResourceState withPeers(List<Peer> others) {
+    return new DrbdResourceState(
+        node,
+        resource,
+        incarnation,
+        sequence,
+        observedAt,
+        role,
+        suspended,
+        forceIoFailures,
+        mayPromote,
+        promotionScore,
+        volumes,
+        others,
+        options,
+        quorumWithoutPeer,
+        lastAction);
+  }
+
+  /**
+   * The resource's options as {@code drbdsetup show} prints them.
+   *
+   * @param quorum {@code off}, {@code majority}, {@code all} or a number of nodes
+   * @param onNoQuorum {@code io-error} or {@code suspend-io}
+   */
+  public record Options(@Nullable String quorum, @Nullable String onNoQuorum) {}
+
+  /**
+   * A local volume.
+   *
+   * @param open whether a process holds the device open; absent before drbd-utils 9.29
+   * @param upperPending number of pending application requests
+   * @param client whether it is intentionally diskless
+   */
+  public record Volume(
+      int volume,
+      Word<DiskState> disk,
+      @Nullable Boolean quorum,
+      @Nullable Boolean open,
+      @Nullable Long sizeBytes,
+      @Nullable Long upperPending,
+      @Nullable Boolean client) {
+
+    public Volume(
+        int volume,
+        Word<DiskState> disk,
+        @Nullable Boolean quorum,
+        @Nullable Boolean open,
+        @Nullable Long sizeBytes,
+        @Nullable Long upperPending) {
+      this(volume, disk, quorum, open, sizeBytes, upperPending, null);
+    }
+  }
+
+  /**
+   * A connection to a peer node.
+   *
+   * @param name {@code conn-name}: the peer's node name
+   * @param role the peer's role
+   * @param apInFlightBytes application data sent or queued and not yet acknowledged
+   * @param protocol {@code A}, {@code B} or {@code C}; absent until the options were read
+   * @param allowTwoPrimaries as configured; absent until the options were read
+   * @param inSync whether the peer has every byte that was acknowledged here, by the last figures
+   *     read. That needs: replication Established, both disks UpToDate, nothing out of sync, and
+   *     nothing in flight unless the protocol is C. Absent if DRBD did not report it or the peer
+   *     has no disk
+   * @param lastInSyncAt when {@code inSync} was last true; absent while it is, and if this stream
+   *     never saw it
+   * @param tiebreaker {@code peer-tiebreaker} as configured: false if a diskless peer has no part
+   *     in the quorum. Absent if DRBD did not print it; a diskless peer then is a tie-breaker
+   */
+  public record Peer(
+      String name,
+      int nodeId,
+      Word<ConnectionState> connection,
+      Word<Role> role,
+      @Nullable Long apInFlightBytes,
+      List<PeerVolume> volumes,
+      @Nullable String protocol,
+      @Nullable Boolean allowTwoPrimaries,
+      @Nullable Boolean inSync,
+      @Nullable Instant lastInSyncAt,
+      @Nullable Boolean tiebreaker) {
+
+    public Peer {
+      volumes = List.copyOf(volumes);
+    }
+
+    /** Where a verify of all volumes may resume, in bytes. */
+    public long resumableAt() {
+      return volumes.stream()
+          .map(PeerVolume::verifiedBytes)
+          .mapToLong(bytes -> bytes == null ? 0 : bytes)
+          .min()
+          .orElse(0);
+    }
+
+    public Peer(
+        String name,
+        int nodeId,
+        Word<ConnectionState> connection,
         Word<Role> role,
-        List<String> suspended,
-        @Nullable Boolean forceIoFailures,
-        @Nullable Boolean mayPromote,
-        @Nullable Integer promotionScore,
-        List<Volume> volumes,
-        List<Peer> peers,
-        @Nullable Options options,
-        @Nullable Boolean quorumWithoutPeer,
-        @Nullable DrbdActionResult lastAction) {
-
-    public DrbdResourceState {
-        suspended = List.copyOf(suspended);
-        volumes = List.copyOf(volumes);
-        peers = List.copyOf(peers);
+        @Nullable Long apInFlightBytes,
+        List<PeerVolume> volumes,
+        @Nullable String protocol,
+        @Nullable Boolean allowTwoPrimaries,
+        @Nullable Boolean inSync,
+        @Nullable Instant lastInSyncAt) {
+      this(
+          name,
+          nodeId,
+          connection,
+          role,
+          apInFlightBytes,
+          volumes,
+          protocol,
+          allowTwoPrimaries,
+          inSync,
+          lastInSyncAt,
+          null);
     }
 
-    /** A state without {@code lastAction}. */
-    public DrbdResourceState(
-            String node,
-            String resource,
-            String incarnation,
-            long sequence,
-            Instant observedAt,
-            Word<Role> role,
-            List<String> suspended,
-            @Nullable Boolean forceIoFailures,
-            @Nullable Boolean mayPromote,
-            @Nullable Integer promotionScore,
-            List<Volume> volumes,
-            List<Peer> peers,
-            @Nullable Options options,
-            @Nullable Boolean quorumWithoutPeer) {
-        this(
-                node,
-                resource,
-                incarnation,
-                sequence,
-                observedAt,
-                role,
-                suspended,
-                forceIoFailures,
-                mayPromote,
-                promotionScore,
-                volumes,
-                peers,
-                options,
-                quorumWithoutPeer,
-                null);
+    public Peer(
+        String name,
+        int nodeId,
+        Word<ConnectionState> connection,
+        Word<Role> role,
+        @Nullable Long apInFlightBytes,
+        List<PeerVolume> volumes) {
+      this(name, nodeId, connection, role, apInFlightBytes, volumes, null, null, null, null);
+    }
+  }
+
+  /**
+   * A volume of a peer as this node sees it.
+   *
+   * @param outOfSyncBytes bytes that the peer lacks, as far as this node knows; during a resync
+   *     from the peer, bytes that this node lacks
+   * @param donePercent progress of a resync; absent outside one
+   * @param client whether the peer is intentionally diskless, as far as this node knows
+   * @param resyncBytesPerSecond recent speed of a resync; absent outside one and while DRBD has no
+   *     figure yet
+   * @param generation of the local volume relative to this peer; present only while both have a
+   *     disk and are not connected
+   * @param verifyNeeded true if DRBD has connected the disks without copying the blocks that were
+   *     out of sync; these count in {@code outOfSyncBytes} until an online verify has ended
+   * @param newer true if that verify or a resync left differences, and this node has the newer
+   *     blocks
+   * @param unexplained true if the disks may differ for another reason than writes that the peer
+   *     has missed, such as a corrupt block on either of them
+   * @param verifiedBytes how much of the disk interrupted runs of the needed verify have covered
+   */
+  public record PeerVolume(
+      int volume,
+      Word<ReplicationState> replication,
+      Word<DiskState> peerDisk,
+      List<String> resyncSuspended,
+      @Nullable Double donePercent,
+      @Nullable Long outOfSyncBytes,
+      @Nullable Long pending,
+      @Nullable Long unacked,
+      @Nullable Boolean client,
+      @Nullable Long resyncBytesPerSecond,
+      @Nullable Generation generation,
+      @Nullable Boolean verifyNeeded,
+      @Nullable Boolean newer,
+      @Nullable Boolean unexplained,
+      @Nullable Long verifiedBytes) {
+
+    public PeerVolume {
+      resyncSuspended = List.copyOf(resyncSuspended);
     }
 
-    /** A state without options and without {@code quorumWithoutPeer}. */
-    public DrbdResourceState(
-            String node,
-            String resource,
-            String incarnation,
-            long sequence,
-            Instant observedAt,
-            Word<Role> role,
-            List<String> suspended,
-            @Nullable Boolean forceIoFailures,
-            @Nullable Boolean mayPromote,
-            @Nullable Integer promotionScore,
-            List<Volume> volumes,
-            List<Peer> peers) {
-        this(
-                node,
-                resource,
-                incarnation,
-                sequence,
-                observedAt,
-                role,
-                suspended,
-                forceIoFailures,
-                mayPromote,
-                promotionScore,
-                volumes,
-                peers,
-                null,
-                null);
+    public PeerVolume withGeneration(@Nullable Generation other) {
+      return new PeerVolume(
+          volume,
+          replication,
+          peerDisk,
+          resyncSuspended,
+          donePercent,
+          outOfSyncBytes,
+          pending,
+          unacked,
+          client,
+          resyncBytesPerSecond,
+          other,
+          verifyNeeded,
+          newer,
+          unexplained,
+          verifiedBytes);
     }
 
-    /** The same content in another record. */
-    public DrbdResourceState recorded(String name, long number, Instant at) {
-        return new DrbdResourceState(
-                node,
-                name,
-                incarnation,
-                number,
-                at,
-                role,
-                suspended,
-                forceIoFailures,
-                mayPromote,
-                promotionScore,
-                volumes,
-                peers,
-                options,
-                quorumWithoutPeer,
-                lastAction);
+    public PeerVolume(
+        int volume,
+        Word<ReplicationState> replication,
+        Word<DiskState> peerDisk,
+        List<String> resyncSuspended,
+        @Nullable Double donePercent,
+        @Nullable Long outOfSyncBytes,
+        @Nullable Long pending,
+        @Nullable Long unacked,
+        @Nullable Boolean client,
+        @Nullable Long resyncBytesPerSecond,
+        @Nullable Generation generation,
+        @Nullable Boolean verifyNeeded,
+        @Nullable Boolean newer) {
+      this(
+          volume,
+          replication,
+          peerDisk,
+          resyncSuspended,
+          donePercent,
+          outOfSyncBytes,
+          pending,
+          unacked,
+          client,
+          resyncBytesPerSecond,
+          generation,
+          verifyNeeded,
+          newer,
+          null,
+          null);
     }
 
-    public DrbdResourceState withLastAction(@Nullable DrbdActionResult result) {
-        return new DrbdResourceState(
-                node,
-                resource,
-                incarnation,
-                sequence,
-                observedAt,
-                role,
-                suspended,
-                forceIoFailures,
-                mayPromote,
-                promotionScore,
-                volumes,
-                peers,
-                options,
-                quorumWithoutPeer,
-                result);
+    public PeerVolume(
+        int volume,
+        Word<ReplicationState> replication,
+        Word<DiskState> peerDisk,
+        List<String> resyncSuspended,
+        @Nullable Double donePercent,
+        @Nullable Long outOfSyncBytes,
+        @Nullable Long pending,
+        @Nullable Long unacked,
+        @Nullable Boolean client,
+        @Nullable Long resyncBytesPerSecond,
+        @Nullable Generation generation) {
+      this(
+          volume,
+          replication,
+          peerDisk,
+          resyncSuspended,
+          donePercent,
+          outOfSyncBytes,
+          pending,
+          unacked,
+          client,
+          resyncBytesPerSecond,
+          generation,
+          null,
+          null);
     }
 
-    public DrbdResourceState withPeers(List<Peer> others) {
-        return new DrbdResourceState(
-                node,
-                resource,
-                incarnation,
-                sequence,
-                observedAt,
-                role,
-                suspended,
-                forceIoFailures,
-                mayPromote,
-                promotionScore,
-                volumes,
-                others,
-                options,
-                quorumWithoutPeer,
-                lastAction);
+    public PeerVolume(
+        int volume,
+        Word<ReplicationState> replication,
+        Word<DiskState> peerDisk,
+        List<String> resyncSuspended,
+        @Nullable Double donePercent,
+        @Nullable Long outOfSyncBytes,
+        @Nullable Long pending,
+        @Nullable Long unacked,
+        @Nullable Boolean client,
+        @Nullable Long resyncBytesPerSecond) {
+      this(
+          volume,
+          replication,
+          peerDisk,
+          resyncSuspended,
+          donePercent,
+          outOfSyncBytes,
+          pending,
+          unacked,
+          client,
+          resyncBytesPerSecond,
+          null);
     }
 
-    /**
-     * The resource's options as {@code drbdsetup show} prints them.
-     *
-     * @param quorum {@code off}, {@code majority}, {@code all} or a number of nodes
-     * @param onNoQuorum {@code io-error} or {@code suspend-io}
-     */
-    public record Options(@Nullable String quorum, @Nullable String onNoQuorum) {}
-
-    /**
-     * A local volume.
-     *
-     * @param open whether a process holds the device open; absent before drbd-utils 9.29
-     * @param upperPending number of pending application requests
-     * @param client whether it is intentionally diskless
-     */
-    public record Volume(
-            int volume,
-            Word<DiskState> disk,
-            @Nullable Boolean quorum,
-            @Nullable Boolean open,
-            @Nullable Long sizeBytes,
-            @Nullable Long upperPending,
-            @Nullable Boolean client) {
-
-        public Volume(
-                int volume,
-                Word<DiskState> disk,
-                @Nullable Boolean quorum,
-                @Nullable Boolean open,
-                @Nullable Long sizeBytes,
-                @Nullable Long upperPending) {
-            this(volume, disk, quorum, open, sizeBytes, upperPending, null);
-        }
+    public PeerVolume(
+        int volume,
+        Word<ReplicationState> replication,
+        Word<DiskState> peerDisk,
+        List<String> resyncSuspended,
+        @Nullable Double donePercent,
+        @Nullable Long outOfSyncBytes,
+        @Nullable Long pending,
+        @Nullable Long unacked) {
+      this(
+          volume,
+          replication,
+          peerDisk,
+          resyncSuspended,
+          donePercent,
+          outOfSyncBytes,
+          pending,
+          unacked,
+          null,
+          null);
     }
-
-    /**
-     * A connection to a peer node.
-     *
-     * @param name {@code conn-name}: the peer's node name
-     * @param role the peer's role
-     * @param apInFlightBytes application data sent or queued and not yet acknowledged
-     * @param protocol {@code A}, {@code B} or {@code C}; absent until the options were read
-     * @param allowTwoPrimaries as configured; absent until the options were read
-     * @param inSync whether the peer has every byte that was acknowledged here, by the last figures
-     *     read. That needs: replication Established, both disks UpToDate, nothing out of sync, and
-     *     nothing in flight unless the protocol is C. Absent if DRBD did not report it or the peer
-     *     has no disk
-     * @param lastInSyncAt when {@code inSync} was last true; absent while it is, and if this stream
-     *     never saw it
-     * @param tiebreaker {@code peer-tiebreaker} as configured: false if a diskless peer has no part
-     *     in the quorum. Absent if DRBD did not print it; a diskless peer then is a tie-breaker
-     */
-    public record Peer(
-            String name,
-            int nodeId,
-            Word<ConnectionState> connection,
-            Word<Role> role,
-            @Nullable Long apInFlightBytes,
-            List<PeerVolume> volumes,
-            @Nullable String protocol,
-            @Nullable Boolean allowTwoPrimaries,
-            @Nullable Boolean inSync,
-            @Nullable Instant lastInSyncAt,
-            @Nullable Boolean tiebreaker) {
-
-        public Peer {
-            volumes = List.copyOf(volumes);
-        }
-
-        /** Where a verify of all volumes may resume, in bytes. */
-        public long resumableAt() {
-            return volumes.stream()
-                    .map(PeerVolume::verifiedBytes)
-                    .mapToLong(bytes -> bytes == null ? 0 : bytes)
-                    .min()
-                    .orElse(0);
-        }
-
-        public Peer(
-                String name,
-                int nodeId,
-                Word<ConnectionState> connection,
-                Word<Role> role,
-                @Nullable Long apInFlightBytes,
-                List<PeerVolume> volumes,
-                @Nullable String protocol,
-                @Nullable Boolean allowTwoPrimaries,
-                @Nullable Boolean inSync,
-                @Nullable Instant lastInSyncAt) {
-            this(
-                    name,
-                    nodeId,
-                    connection,
-                    role,
-                    apInFlightBytes,
-                    volumes,
-                    protocol,
-                    allowTwoPrimaries,
-                    inSync,
-                    lastInSyncAt,
-                    null);
-        }
-
-        public Peer(
-                String name,
-                int nodeId,
-                Word<ConnectionState> connection,
-                Word<Role> role,
-                @Nullable Long apInFlightBytes,
-                List<PeerVolume> volumes) {
-            this(name, nodeId, connection, role, apInFlightBytes, volumes, null, null, null, null);
-        }
-    }
-
-    /**
-     * A volume of a peer as this node sees it.
-     *
-     * @param outOfSyncBytes bytes that the peer lacks, as far as this node knows; during a resync
-     *     from the peer, bytes that this node lacks
-     * @param donePercent progress of a resync; absent outside one
-     * @param client whether the peer is intentionally diskless, as far as this node knows
-     * @param resyncBytesPerSecond recent speed of a resync; absent outside one and while DRBD has
-     *     no figure yet
-     * @param generation of the local volume relative to this peer; present only while both have a
-     *     disk and are not connected
-     * @param verifyNeeded true if DRBD has connected the disks without copying the blocks that were
-     *     out of sync; these count in {@code outOfSyncBytes} until an online verify has ended
-     * @param newer true if that verify or a resync left differences, and this node has the newer
-     *     blocks
-     * @param unexplained true if the disks may differ for another reason than writes that the peer
-     *     has missed, such as a corrupt block on either of them
-     * @param verifiedBytes how much of the disk interrupted runs of the needed verify have covered
-     */
-    public record PeerVolume(
-            int volume,
-            Word<ReplicationState> replication,
-            Word<DiskState> peerDisk,
-            List<String> resyncSuspended,
-            @Nullable Double donePercent,
-            @Nullable Long outOfSyncBytes,
-            @Nullable Long pending,
-            @Nullable Long unacked,
-            @Nullable Boolean client,
-            @Nullable Long resyncBytesPerSecond,
-            @Nullable Generation generation,
-            @Nullable Boolean verifyNeeded,
-            @Nullable Boolean newer,
-            @Nullable Boolean unexplained,
-            @Nullable Long verifiedBytes) {
-
-        public PeerVolume {
-            resyncSuspended = List.copyOf(resyncSuspended);
-        }
-
-        public PeerVolume withGeneration(@Nullable Generation other) {
-            return new PeerVolume(
-                    volume,
-                    replication,
-                    peerDisk,
-                    resyncSuspended,
-                    donePercent,
-                    outOfSyncBytes,
-                    pending,
-                    unacked,
-                    client,
-                    resyncBytesPerSecond,
-                    other,
-                    verifyNeeded,
-                    newer,
-                    unexplained,
-                    verifiedBytes);
-        }
-
-        public PeerVolume(
-                int volume,
-                Word<ReplicationState> replication,
-                Word<DiskState> peerDisk,
-                List<String> resyncSuspended,
-                @Nullable Double donePercent,
-                @Nullable Long outOfSyncBytes,
-                @Nullable Long pending,
-                @Nullable Long unacked,
-                @Nullable Boolean client,
-                @Nullable Long resyncBytesPerSecond,
-                @Nullable Generation generation,
-                @Nullable Boolean verifyNeeded,
-                @Nullable Boolean newer) {
-            this(
-                    volume,
-                    replication,
-                    peerDisk,
-                    resyncSuspended,
-                    donePercent,
-                    outOfSyncBytes,
-                    pending,
-                    unacked,
-                    client,
-                    resyncBytesPerSecond,
-                    generation,
-                    verifyNeeded,
-                    newer,
-                    null,
-                    null);
-        }
-
-        public PeerVolume(
-                int volume,
-                Word<ReplicationState> replication,
-                Word<DiskState> peerDisk,
-                List<String> resyncSuspended,
-                @Nullable Double donePercent,
-                @Nullable Long outOfSyncBytes,
-                @Nullable Long pending,
-                @Nullable Long unacked,
-                @Nullable Boolean client,
-                @Nullable Long resyncBytesPerSecond,
-                @Nullable Generation generation) {
-            this(
-                    volume,
-                    replication,
-                    peerDisk,
-                    resyncSuspended,
-                    donePercent,
-                    outOfSyncBytes,
-                    pending,
-                    unacked,
-                    client,
-                    resyncBytesPerSecond,
-                    generation,
-                    null,
-                    null);
-        }
-
-        public PeerVolume(
-                int volume,
-                Word<ReplicationState> replication,
-                Word<DiskState> peerDisk,
-                List<String> resyncSuspended,
-                @Nullable Double donePercent,
-                @Nullable Long outOfSyncBytes,
-                @Nullable Long pending,
-                @Nullable Long unacked,
-                @Nullable Boolean client,
-                @Nullable Long resyncBytesPerSecond) {
-            this(
-                    volume,
-                    replication,
-                    peerDisk,
-                    resyncSuspended,
-                    donePercent,
-                    outOfSyncBytes,
-                    pending,
-                    unacked,
-                    client,
-                    resyncBytesPerSecond,
-                    null);
-        }
-
-        public PeerVolume(
-                int volume,
-                Word<ReplicationState> replication,
-                Word<DiskState> peerDisk,
-                List<String> resyncSuspended,
-                @Nullable Double donePercent,
-                @Nullable Long outOfSyncBytes,
-                @Nullable Long pending,
-                @Nullable Long unacked) {
-            this(
-                    volume,
-                    replication,
-                    peerDisk,
-                    resyncSuspended,
-                    donePercent,
-                    outOfSyncBytes,
-                    pending,
-                    unacked,
-                    null,
-                    null);
-        }
-    }
+  }
 }

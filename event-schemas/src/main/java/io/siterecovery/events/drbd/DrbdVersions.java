@@ -14,44 +14,43 @@ import java.util.regex.Pattern;
  */
 public final class DrbdVersions {
 
-    private static final int FIXED_IN_9_2 = 21;
-    private static final int FIXED_IN_9_3 = 5;
-    private static final int MAX_NAMED = 5;
+  private static final int FIXED_IN_9_2 = 21;
+  private static final int FIXED_IN_9_3 = 5;
+  private static final int MAX_NAMED = 5;
 
-    private static final Pattern DRBD_9 =
-            Pattern.compile("9\\.(\\d{1,3})\\.(\\d{1,3})([-~+.a-z][-~+.\\w]{0,32})?");
+  private static final Pattern DRBD_9 =
+      Pattern.compile("9\\.(\\d{1,3})\\.(\\d{1,3})([-~+.a-z][-~+.\\w]{0,32})?");
 
-    /** Why to upgrade; empty if none of the versions is known to lack the fixes. */
-    public static Optional<String> warning(Collection<String> versions) {
-        List<String> affected =
-                versions.stream()
-                        .filter(DrbdVersions::lacksFixes)
-                        .distinct()
-                        .sorted()
-                        .limit(MAX_NAMED)
-                        .toList();
-        return affected.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "DRBD %s can lose acknowledged writes, and leave replicas different while both are UpToDate. Node agents detect only some of these faults: upgrade to DRBD 9.3.%d or later, or to 9.2.%d"
-                                .formatted(
-                                        String.join(", ", affected), FIXED_IN_9_3, FIXED_IN_9_2));
+  /** Why to upgrade; empty if none of the versions is known to lack the fixes. */
+  public static Optional<String> warning(Collection<String> versions) {
+    List<String> affected =
+        versions.stream()
+            .filter(DrbdVersions::lacksFixes)
+            .distinct()
+            .sorted()
+            .limit(MAX_NAMED)
+            .toList();
+    return affected.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "DRBD %s can lose acknowledged writes, and leave replicas different while both are UpToDate. Node agents detect only some of these faults: upgrade to DRBD 9.3.%d or later, or to 9.2.%d"
+                .formatted(String.join(", ", affected), FIXED_IN_9_3, FIXED_IN_9_2));
+  }
+
+  private static boolean lacksFixes(String version) {
+    Matcher parts = DRBD_9.matcher(version);
+    if (!parts.matches()) {
+      return false;
     }
+    // A release candidate precedes its release.
+    int patch = Integer.parseInt(parts.group(2)) - (version.contains("rc") ? 1 : 0);
+    return switch (Integer.parseInt(parts.group(1))) {
+      case 0, 1 -> true;
+      case 2 -> patch < FIXED_IN_9_2;
+      case 3 -> patch < FIXED_IN_9_3;
+      default -> false;
+    };
+  }
 
-    private static boolean lacksFixes(String version) {
-        Matcher parts = DRBD_9.matcher(version);
-        if (!parts.matches()) {
-            return false;
-        }
-        // A release candidate precedes its release.
-        int patch = Integer.parseInt(parts.group(2)) - (version.contains("rc") ? 1 : 0);
-        return switch (Integer.parseInt(parts.group(1))) {
-            case 0, 1 -> true;
-            case 2 -> patch < FIXED_IN_9_2;
-            case 3 -> patch < FIXED_IN_9_3;
-            default -> false;
-        };
-    }
-
-    private DrbdVersions() {}
+  private DrbdVersions() {}
 }

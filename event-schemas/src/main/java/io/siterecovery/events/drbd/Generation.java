@@ -11,15 +11,15 @@ package io.siterecovery.events.drbd;
  */
 public record Generation(String currentUuid, String bitmapUuid, long writtenKib) {
 
-    /** Whether this node has written since it was last connected to the peer. */
-    public boolean hasOwnWrites() {
-        return bitmapUuid.chars().anyMatch(digit -> digit != '0');
-    }
+  /** Whether this node has written since it was last connected to the peer. */
+  public boolean hasOwnWrites() {
+    return bitmapUuid.chars().anyMatch(digit -> digit != '0');
+  }
 
-    /** Whether both nodes have written since the generation that they last shared. */
-    public boolean divergedFrom(Generation other) {
-        return hasOwnWrites()
-                && bitmapUuid.equals(other.bitmapUuid)
-                && !currentUuid.equals(other.currentUuid);
-    }
+  /** Whether both nodes have written since the generation that they last shared. */
+  public boolean divergedFrom(Generation other) {
+    return hasOwnWrites()
+        && bitmapUuid.equals(other.bitmapUuid)
+        && !currentUuid.equals(other.currentUuid);
+  }
 }

@@ -10,81 +10,73 @@ import org.jspecify.annotations.Nullable;
  */
 public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat> beats) {
 
-    public RoutedBeats {
-        beats = Map.copyOf(beats);
+  public RoutedBeats {
+    beats = Map.copyOf(beats);
+  }
+
+  /**
+   * The last heartbeat of one agent.
+   *
+   * @param offset of the original heartbeat in {@code site-<id>.drbd}
+   * @param complete the agent's stream is complete, and the router has read every record of this
+   *     incarnation up to the heartbeat's sequence
+   * @param acknowledgedOffset as in the original heartbeat, which was made after that record was
+   *     appended
+   * @param stream as in the original heartbeat
+   * @param actions as in the original heartbeat
+   * @param drbdVersion of the node's kernel module; absent if unknown
+   */
+  public record RoutedBeat(
+      long offset,
+      Instant appendedAt,
+      String incarnation,
+      long sequence,
+      boolean complete,
+      @Nullable Long acknowledgedOffset,
+      @Nullable String stream,
+      @Nullable Word<ActionSupport> actions,
+      @Nullable String drbdVersion) {
+
+    public RoutedBeat(
+        long offset,
+        Instant appendedAt,
+        String incarnation,
+        long sequence,
+        boolean complete,
+        @Nullable Long acknowledgedOffset,
+        @Nullable String stream,
+        @Nullable Word<ActionSupport> actions) {
+      this(
+          offset,
+          appendedAt,
+          incarnation,
+          sequence,
+          complete,
+          acknowledgedOffset,
+          stream,
+          actions,
+          null);
     }
 
-    /**
-     * The last heartbeat of one agent.
-     *
-     * @param offset of the original heartbeat in {@code site-<id>.drbd}
-     * @param complete the agent's stream is complete, and the router has read every record of this
-     *     incarnation up to the heartbeat's sequence
-     * @param acknowledgedOffset as in the original heartbeat, which was made after that record was
-     *     appended
-     * @param stream as in the original heartbeat
-     * @param actions as in the original heartbeat
-     * @param drbdVersion of the node's kernel module; absent if unknown
-     */
-    public record RoutedBeat(
-            long offset,
-            Instant appendedAt,
-            String incarnation,
-            long sequence,
-            boolean complete,
-            @Nullable Long acknowledgedOffset,
-            @Nullable String stream,
-            @Nullable Word<ActionSupport> actions,
-            @Nullable String drbdVersion) {
-
-        public RoutedBeat(
-                long offset,
-                Instant appendedAt,
-                String incarnation,
-                long sequence,
-                boolean complete,
-                @Nullable Long acknowledgedOffset,
-                @Nullable String stream,
-                @Nullable Word<ActionSupport> actions) {
-            this(
-                    offset,
-                    appendedAt,
-                    incarnation,
-                    sequence,
-                    complete,
-                    acknowledgedOffset,
-                    stream,
-                    actions,
-                    null);
-        }
-
-        public RoutedBeat(
-                long offset,
-                Instant appendedAt,
-                String incarnation,
-                long sequence,
-                boolean complete,
-                @Nullable Long acknowledgedOffset,
-                @Nullable String stream) {
-            this(
-                    offset,
-                    appendedAt,
-                    incarnation,
-                    sequence,
-                    complete,
-                    acknowledgedOffset,
-                    stream,
-                    null);
-        }
-
-        public RoutedBeat(
-                long offset,
-                Instant appendedAt,
-                String incarnation,
-                long sequence,
-                boolean complete,
-                @Nullable Long acknowledgedOffset) {
-            this(offset, appendedAt, incarnation, sequence, complete, acknowledgedOffset, null);
-        }
+    public RoutedBeat(
+        long offset,
+        Instant appendedAt,
+        String incarnation,
+        long sequence,
+        boolean complete,
+        @Nullable Long acknowledgedOffset,
+        @Nullable String stream) {
+      this(offset, appendedAt, incarnation, sequence, complete, acknowledgedOffset, stream, null);
     }
+
+    public RoutedBeat(
+        long offset,
+        Instant appendedAt,
+        String incarnation,
+        long sequence,
+        boolean complete,
+        @Nullable Long acknowledgedOffset) {
+      this(offset, appendedAt, incarnation, sequence, complete, acknowledgedOffset, null);
+    }
+  }
 }

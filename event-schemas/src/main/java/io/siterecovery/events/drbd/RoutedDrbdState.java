@@ -9,4 +9,4 @@ import java.time.Instant;
  * @param appendedAt when the broker appended the original
  */
 public record RoutedDrbdState(
-        String cluster, String siteId, long offset, Instant appendedAt, DrbdResourceState state) {}
+    String cluster, String siteId, long offset, Instant appendedAt, DrbdResourceState state) {}

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  * @param action the type of the next step
  */
 public record FindingChanged(
-        String change,
-        String severity,
-        String reason,
-        Instant since,
-        List<String> subjects,
-        int count,
-        String message,
-        @Nullable String action,
-        Instant at) {
+    String change,
+    String severity,
+    String reason,
+    Instant since,
+    List<String> subjects,
+    int count,
+    String message,
+    @Nullable String action,
+    Instant at) {
 
-    public FindingChanged {
-        subjects = List.copyOf(subjects);
-    }
+  public FindingChanged {
+    subjects = List.copyOf(subjects);
+  }
 }

@@ -12,17 +12,17 @@ import java.util.Map;
  * @param details observed values by name
  */
 public record OperationStep(
-        String groupNamespace,
-        String group,
-        String failover,
-        String uid,
-        String step,
-        String message,
-        long epoch,
-        Instant at,
-        Map<String, String> details) {
+    String groupNamespace,
+    String group,
+    String failover,
+    String uid,
+    String step,
+    String message,
+    long epoch,
+    Instant at,
+    Map<String, String> details) {
 
-    public OperationStep {
-        details = Map.copyOf(details);
-    }
+  public OperationStep {
+    details = Map.copyOf(details);
+  }
 }

@@ -12,9 +12,9 @@ import java.util.List;
  * @param at when the status was published
  */
 public record SiteDiagnosed(
-        String cluster, String verdict, Instant since, List<String> witnesses, Instant at) {
+    String cluster, String verdict, Instant since, List<String> witnesses, Instant at) {
 
-    public SiteDiagnosed {
-        witnesses = List.copyOf(witnesses);
-    }
+  public SiteDiagnosed {
+    witnesses = List.copyOf(witnesses);
+  }
 }

@@ -18,64 +18,64 @@ import org.jspecify.annotations.Nullable;
  * @param orderedBy the user who requested the test; absent if unknown
  */
 public record TestFailoverEnded(
-        String groupNamespace,
-        String group,
-        String test,
-        String uid,
-        String result,
-        String message,
-        Instant at,
-        @Nullable String cluster,
-        @Nullable Boolean inconclusive,
-        @Nullable Long writePauseMillis,
-        @Nullable Long recoverySeconds,
-        @Nullable Long estimateSeconds,
-        List<Part> virtualMachines,
-        List<Part> probes,
-        @Nullable String orderedBy) {
+    String groupNamespace,
+    String group,
+    String test,
+    String uid,
+    String result,
+    String message,
+    Instant at,
+    @Nullable String cluster,
+    @Nullable Boolean inconclusive,
+    @Nullable Long writePauseMillis,
+    @Nullable Long recoverySeconds,
+    @Nullable Long estimateSeconds,
+    List<Part> virtualMachines,
+    List<Part> probes,
+    @Nullable String orderedBy) {
 
-    public TestFailoverEnded {
-        virtualMachines = List.copyOf(virtualMachines);
-        probes = List.copyOf(probes);
-    }
+  public TestFailoverEnded {
+    virtualMachines = List.copyOf(virtualMachines);
+    probes = List.copyOf(probes);
+  }
 
-    public TestFailoverEnded(
-            String groupNamespace,
-            String group,
-            String test,
-            String uid,
-            String result,
-            String message,
-            Instant at,
-            @Nullable String cluster,
-            @Nullable Boolean inconclusive,
-            @Nullable Long writePauseMillis,
-            @Nullable Long recoverySeconds,
-            @Nullable Long estimateSeconds,
-            List<Part> virtualMachines,
-            List<Part> probes) {
-        this(
-                groupNamespace,
-                group,
-                test,
-                uid,
-                result,
-                message,
-                at,
-                cluster,
-                inconclusive,
-                writePauseMillis,
-                recoverySeconds,
-                estimateSeconds,
-                virtualMachines,
-                probes,
-                null);
-    }
+  public TestFailoverEnded(
+      String groupNamespace,
+      String group,
+      String test,
+      String uid,
+      String result,
+      String message,
+      Instant at,
+      @Nullable String cluster,
+      @Nullable Boolean inconclusive,
+      @Nullable Long writePauseMillis,
+      @Nullable Long recoverySeconds,
+      @Nullable Long estimateSeconds,
+      List<Part> virtualMachines,
+      List<Part> probes) {
+    this(
+        groupNamespace,
+        group,
+        test,
+        uid,
+        result,
+        message,
+        at,
+        cluster,
+        inconclusive,
+        writePauseMillis,
+        recoverySeconds,
+        estimateSeconds,
+        virtualMachines,
+        probes,
+        null);
+  }
 
-    /**
-     * The result of a test VM or a probe.
-     *
-     * @param state as in the status of the TestFailover
-     */
-    public record Part(String name, String state, @Nullable String message) {}
+  /**
+   * The result of a test VM or a probe.
+   *
+   * @param state as in the status of the TestFailover
+   */
+  public record Part(String name, String state, @Nullable String message) {}
 }

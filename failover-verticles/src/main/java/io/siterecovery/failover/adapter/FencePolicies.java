@@ -30,226 +30,222 @@ import org.slf4j.LoggerFactory;
  */
 public final class FencePolicies {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FencePolicies.class);
+  private static final Logger LOG = LoggerFactory.getLogger(FencePolicies.class);
 
-    /**
-     * API versions of the policies. Clusters before Kubernetes 1.30 serve the beta version if they
-     * are configured to.
-     */
-    private static final List<String> VERSIONS = List.of("v1", "v1beta1");
+  /**
+   * API versions of the policies. Clusters before Kubernetes 1.30 serve the beta version if they
+   * are configured to.
+   */
+  private static final List<String> VERSIONS = List.of("v1", "v1beta1");
 
-    private final Tenant tenant;
-    private final String policyName;
-    private final Map<ClusterId, String> served = new ConcurrentHashMap<>();
-    private final Map<ClusterId, Boolean> isEnforced = new ConcurrentHashMap<>();
-    private final Map<ClusterId, List<String>> installed = new ConcurrentHashMap<>();
+  private final Tenant tenant;
+  private final String policyName;
+  private final Map<ClusterId, String> served = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Boolean> isEnforced = new ConcurrentHashMap<>();
+  private final Map<ClusterId, List<String>> installed = new ConcurrentHashMap<>();
 
-    public FencePolicies(Tenant tenant) {
-        this.tenant = tenant;
-        this.policyName = FencePolicy.fenceName(tenant.name());
+  public FencePolicies(Tenant tenant) {
+    this.tenant = tenant;
+    this.policyName = FencePolicy.fenceName(tenant.name());
+  }
+
+  /** Whether the policy is enforced on a cluster; empty if unknown. */
+  public Optional<Boolean> isEnforced(ClusterId cluster) {
+    return Optional.ofNullable(isEnforced.get(cluster));
+  }
+
+  /**
+   * Installs the policies. If the API server does not serve the kind, fencing is reactive.
+   *
+   * @param namespaces of the deployment on this cluster; null: all
+   */
+  public Future<Void> install(KubernetesApi cluster, @Nullable List<String> namespaces) {
+    List<String> locations = Objects.requireNonNullElse(namespaces, List.of());
+    // Without our username, the guard policy would deny our own writes.
+    return cluster
+        .identify()
+        .compose(
+            identity ->
+                identity
+                    .user()
+                    .map(user -> install(cluster, user, locations))
+                    .orElseGet(() -> Future.failedFuture(unknownUser())))
+        .onSuccess(_ -> isEnforced.put(new ClusterId(cluster.name()), true))
+        .recover(e -> withoutPolicy(cluster, e))
+        .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), locations));
+  }
+
+  /**
+   * The namespaces for which the policies were last installed on a cluster; an empty list means
+   * all.
+   */
+  public Optional<List<String>> installedFor(ClusterId cluster) {
+    return Optional.ofNullable(installed.get(cluster));
+  }
+
+  /** Restores any policy or binding that was deleted or modified since it was installed. */
+  public Future<Void> repair(KubernetesApi cluster) {
+    return installedFor(new ClusterId(cluster.name()))
+        .map(locations -> install(cluster, locations))
+        .orElseGet(Future::succeededFuture);
+  }
+
+  /**
+   * Checks that the policy and its binding exist. A policy without a binding denies nothing, so a
+   * missing binding is recreated for the next failover.
+   */
+  public Future<Boolean> check(KubernetesApi cluster) {
+    String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
+    Future<Boolean> policy =
+        cluster
+            .get(ResourceKind.ADMISSION_POLICY.at(version), "", policyName)
+            .map(Optional::isPresent);
+    Future<Boolean> binding =
+        cluster
+            .get(ResourceKind.ADMISSION_POLICY_BINDING.at(version), "", policyName)
+            .map(Optional::isPresent)
+            .recover(FencePolicies::assumePresentIfForbidden);
+    return Future.all(policy, binding)
+        .map(_ -> policy.result() && binding.result())
+        .onSuccess(
+            there -> {
+              Boolean before = isEnforced.put(new ClusterId(cluster.name()), there);
+              if (!there && Boolean.TRUE.equals(before)) {
+                LOG.atWarn()
+                    .addKeyValue("tenant", tenant.name())
+                    .addKeyValue("cluster", cluster.name())
+                    .addKeyValue("policy", policyName)
+                    .log("fencing admission policy or its binding was deleted");
+              }
+              if (policy.result() && !binding.result()) {
+                repair(cluster);
+              }
+            });
+  }
+
+  private static KubernetesFailure unknownUser() {
+    return new KubernetesFailure(
+        Reason.NOT_FOUND,
+        0,
+        "the cluster does not report the control plane's username (SelfSubjectReview)");
+  }
+
+  private Future<Void> withoutPolicy(KubernetesApi cluster, Throwable e) {
+    boolean unsupported = is(e, Reason.NOT_FOUND) || is(e, Reason.FORBIDDEN);
+    if (!unsupported) {
+      return Future.failedFuture(e);
     }
+    isEnforced.put(new ClusterId(cluster.name()), false);
+    LOG.atWarn()
+        .addKeyValue("tenant", tenant.name())
+        .addKeyValue("cluster", cluster.name())
+        .addKeyValue("reason", String.valueOf(e.getMessage()))
+        .log(
+            "cannot install the fencing admission policy; fenced VMs that start on this cluster will be stopped instead");
+    return Future.succeededFuture();
+  }
 
-    /** Whether the policy is enforced on a cluster; empty if unknown. */
-    public Optional<Boolean> isEnforced(ClusterId cluster) {
-        return Optional.ofNullable(isEnforced.get(cluster));
-    }
+  private Future<Void> install(KubernetesApi cluster, String user, List<String> namespaces) {
+    return install(cluster, user, namespaces, VERSIONS.getFirst())
+        .recover(
+            e ->
+                is(e, Reason.NOT_FOUND)
+                    ? install(cluster, user, namespaces, VERSIONS.getLast())
+                    : Future.failedFuture(e));
+  }
 
-    /**
-     * Installs the policies. If the API server does not serve the kind, fencing is reactive.
-     *
-     * @param namespaces of the deployment on this cluster; null: all
-     */
-    public Future<Void> install(KubernetesApi cluster, @Nullable List<String> namespaces) {
-        List<String> locations = Objects.requireNonNullElse(namespaces, List.of());
-        // Without our username, the guard policy would deny our own writes.
-        return cluster.identify()
-                .compose(
-                        identity ->
-                                identity.user()
-                                        .map(user -> install(cluster, user, locations))
-                                        .orElseGet(() -> Future.failedFuture(unknownUser())))
-                .onSuccess(_ -> isEnforced.put(new ClusterId(cluster.name()), true))
-                .recover(e -> withoutPolicy(cluster, e))
-                .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), locations));
-    }
+  private Future<Void> install(
+      KubernetesApi cluster, String user, List<String> namespaces, String version) {
+    Future<List<JsonNode>> policies = present(cluster, ResourceKind.ADMISSION_POLICY, version);
+    Future<List<JsonNode>> bindings =
+        present(cluster, ResourceKind.ADMISSION_POLICY_BINDING, version);
+    return Future.all(policies, bindings)
+        .compose(
+            _ -> {
+              Future<Void> done = Future.succeededFuture();
+              for (PolicyObject policy : FencePolicy.of(tenant.name(), namespaces, user)) {
+                boolean binds = policy.kind().equals(ResourceKind.ADMISSION_POLICY_BINDING);
+                if (!isIn((binds ? bindings : policies).result(), policy)) {
+                  done = done.compose(_ -> ensure(cluster, policy.at(version)));
+                }
+              }
+              return done;
+            })
+        .onSuccess(_ -> served.put(new ClusterId(cluster.name()), version));
+  }
 
-    /**
-     * The namespaces for which the policies were last installed on a cluster; an empty list means
-     * all.
-     */
-    public Optional<List<String>> installedFor(ClusterId cluster) {
-        return Optional.ofNullable(installed.get(cluster));
-    }
+  /**
+   * Lists the installed policies or bindings in one request, which keeps a takeover of hundreds of
+   * deployments cheap. Objects from earlier releases lack the label, so they are not listed and get
+   * labelled.
+   */
+  private Future<List<JsonNode>> present(KubernetesApi cluster, ResourceKind kind, String version) {
+    return cluster
+        .list(kind.at(version), null, ApiGroups.DEPLOYMENT_LABEL + "=" + tenant.name())
+        .recover(
+            e ->
+                is(e, Reason.FORBIDDEN)
+                    ? Future.succeededFuture(List.of())
+                    : Future.failedFuture(e))
+        .map(found -> found.stream().<JsonNode>map(KubernetesJson::tree).toList());
+  }
 
-    /** Restores any policy or binding that was deleted or modified since it was installed. */
-    public Future<Void> repair(KubernetesApi cluster) {
-        return installedFor(new ClusterId(cluster.name()))
-                .map(locations -> install(cluster, locations))
-                .orElseGet(Future::succeededFuture);
-    }
+  private static boolean isIn(List<JsonNode> present, PolicyObject wanted) {
+    ObjectNode content = content(wanted);
+    content.withObject("/metadata").set("name", wanted.object().at("/metadata/name"));
+    return present.stream().anyMatch(found -> KubernetesJson.covers(found, content));
+  }
 
-    /**
-     * Checks that the policy and its binding exist. A policy without a binding denies nothing, so a
-     * missing binding is recreated for the next failover.
-     */
-    public Future<Boolean> check(KubernetesApi cluster) {
-        String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
-        Future<Boolean> policy =
-                cluster.get(ResourceKind.ADMISSION_POLICY.at(version), "", policyName)
-                        .map(Optional::isPresent);
-        Future<Boolean> binding =
-                cluster.get(ResourceKind.ADMISSION_POLICY_BINDING.at(version), "", policyName)
-                        .map(Optional::isPresent)
-                        .recover(FencePolicies::assumePresentIfForbidden);
-        return Future.all(policy, binding)
-                .map(_ -> policy.result() && binding.result())
-                .onSuccess(
-                        there -> {
-                            Boolean before = isEnforced.put(new ClusterId(cluster.name()), there);
-                            if (!there && Boolean.TRUE.equals(before)) {
-                                LOG.atWarn()
-                                        .addKeyValue("tenant", tenant.name())
-                                        .addKeyValue("cluster", cluster.name())
-                                        .addKeyValue("policy", policyName)
-                                        .log("fencing admission policy or its binding was deleted");
-                            }
-                            if (policy.result() && !binding.result()) {
-                                repair(cluster);
-                            }
-                        });
-    }
+  /** The parts of a policy that this process writes. */
+  private static ObjectNode content(PolicyObject policy) {
+    ObjectNode content = ResourceJson.mapper().createObjectNode();
+    content.putObject("metadata").set("labels", policy.object().at("/metadata/labels"));
+    content.set("spec", policy.object().get("spec"));
+    return content;
+  }
 
-    private static KubernetesFailure unknownUser() {
-        return new KubernetesFailure(
-                Reason.NOT_FOUND,
-                0,
-                "the cluster does not report the control plane's username (SelfSubjectReview)");
-    }
+  /** Writes a policy only if it differs, because an earlier process has usually installed it. */
+  private static Future<Void> ensure(KubernetesApi cluster, PolicyObject policy) {
+    String name = policy.object().path("metadata").path("name").asText();
+    ObjectNode content = content(policy);
+    return cluster
+        .get(policy.kind(), "", name)
+        .recover(FencePolicies::emptyIfForbidden)
+        .compose(
+            present -> {
+              if (present.isEmpty()) {
+                return create(cluster, policy)
+                    .recover(e -> change(cluster, policy, content, name, e));
+              }
+              return KubernetesJson.covers(KubernetesJson.tree(present.get()), content)
+                  ? Future.succeededFuture()
+                  : cluster.mergePatch(policy.kind(), "", name, content).mapEmpty();
+            });
+  }
 
-    private Future<Void> withoutPolicy(KubernetesApi cluster, Throwable e) {
-        boolean unsupported = is(e, Reason.NOT_FOUND) || is(e, Reason.FORBIDDEN);
-        if (!unsupported) {
-            return Future.failedFuture(e);
-        }
-        isEnforced.put(new ClusterId(cluster.name()), false);
-        LOG.atWarn()
-                .addKeyValue("tenant", tenant.name())
-                .addKeyValue("cluster", cluster.name())
-                .addKeyValue("reason", String.valueOf(e.getMessage()))
-                .log(
-                        "cannot install the fencing admission policy; fenced VMs that start on this cluster will be stopped instead");
-        return Future.succeededFuture();
-    }
+  private static Future<Boolean> assumePresentIfForbidden(Throwable e) {
+    return is(e, Reason.FORBIDDEN) ? Future.succeededFuture(true) : Future.failedFuture(e);
+  }
 
-    private Future<Void> install(KubernetesApi cluster, String user, List<String> namespaces) {
-        return install(cluster, user, namespaces, VERSIONS.getFirst())
-                .recover(
-                        e ->
-                                is(e, Reason.NOT_FOUND)
-                                        ? install(cluster, user, namespaces, VERSIONS.getLast())
-                                        : Future.failedFuture(e));
-    }
+  /** The RBAC roles of earlier releases allow writing these objects, but not reading them. */
+  private static Future<Optional<GenericKubernetesResource>> emptyIfForbidden(Throwable e) {
+    return is(e, Reason.FORBIDDEN)
+        ? Future.succeededFuture(Optional.empty())
+        : Future.failedFuture(e);
+  }
 
-    private Future<Void> install(
-            KubernetesApi cluster, String user, List<String> namespaces, String version) {
-        Future<List<JsonNode>> policies = present(cluster, ResourceKind.ADMISSION_POLICY, version);
-        Future<List<JsonNode>> bindings =
-                present(cluster, ResourceKind.ADMISSION_POLICY_BINDING, version);
-        return Future.all(policies, bindings)
-                .compose(
-                        _ -> {
-                            Future<Void> done = Future.succeededFuture();
-                            for (PolicyObject policy :
-                                    FencePolicy.of(tenant.name(), namespaces, user)) {
-                                boolean binds =
-                                        policy.kind().equals(ResourceKind.ADMISSION_POLICY_BINDING);
-                                if (!isIn((binds ? bindings : policies).result(), policy)) {
-                                    done = done.compose(_ -> ensure(cluster, policy.at(version)));
-                                }
-                            }
-                            return done;
-                        })
-                .onSuccess(_ -> served.put(new ClusterId(cluster.name()), version));
-    }
+  private static Future<Void> change(
+      KubernetesApi cluster, PolicyObject policy, ObjectNode content, String name, Throwable e) {
+    return is(e, Reason.ALREADY_EXISTS)
+        ? cluster.mergePatch(policy.kind(), "", name, content).mapEmpty()
+        : Future.failedFuture(e);
+  }
 
-    /**
-     * Lists the installed policies or bindings in one request, which keeps a takeover of hundreds
-     * of deployments cheap. Objects from earlier releases lack the label, so they are not listed
-     * and get labelled.
-     */
-    private Future<List<JsonNode>> present(
-            KubernetesApi cluster, ResourceKind kind, String version) {
-        return cluster.list(
-                        kind.at(version), null, ApiGroups.DEPLOYMENT_LABEL + "=" + tenant.name())
-                .recover(
-                        e ->
-                                is(e, Reason.FORBIDDEN)
-                                        ? Future.succeededFuture(List.of())
-                                        : Future.failedFuture(e))
-                .map(found -> found.stream().<JsonNode>map(KubernetesJson::tree).toList());
-    }
+  private static boolean is(Throwable e, Reason reason) {
+    return e instanceof KubernetesFailure f && f.reason() == reason;
+  }
 
-    private static boolean isIn(List<JsonNode> present, PolicyObject wanted) {
-        ObjectNode content = content(wanted);
-        content.withObject("/metadata").set("name", wanted.object().at("/metadata/name"));
-        return present.stream().anyMatch(found -> KubernetesJson.covers(found, content));
-    }
-
-    /** The parts of a policy that this process writes. */
-    private static ObjectNode content(PolicyObject policy) {
-        ObjectNode content = ResourceJson.mapper().createObjectNode();
-        content.putObject("metadata").set("labels", policy.object().at("/metadata/labels"));
-        content.set("spec", policy.object().get("spec"));
-        return content;
-    }
-
-    /** Writes a policy only if it differs, because an earlier process has usually installed it. */
-    private static Future<Void> ensure(KubernetesApi cluster, PolicyObject policy) {
-        String name = policy.object().path("metadata").path("name").asText();
-        ObjectNode content = content(policy);
-        return cluster.get(policy.kind(), "", name)
-                .recover(FencePolicies::emptyIfForbidden)
-                .compose(
-                        present -> {
-                            if (present.isEmpty()) {
-                                return create(cluster, policy)
-                                        .recover(e -> change(cluster, policy, content, name, e));
-                            }
-                            return KubernetesJson.covers(
-                                            KubernetesJson.tree(present.get()), content)
-                                    ? Future.succeededFuture()
-                                    : cluster.mergePatch(policy.kind(), "", name, content)
-                                            .mapEmpty();
-                        });
-    }
-
-    private static Future<Boolean> assumePresentIfForbidden(Throwable e) {
-        return is(e, Reason.FORBIDDEN) ? Future.succeededFuture(true) : Future.failedFuture(e);
-    }
-
-    /** The RBAC roles of earlier releases allow writing these objects, but not reading them. */
-    private static Future<Optional<GenericKubernetesResource>> emptyIfForbidden(Throwable e) {
-        return is(e, Reason.FORBIDDEN)
-                ? Future.succeededFuture(Optional.empty())
-                : Future.failedFuture(e);
-    }
-
-    private static Future<Void> change(
-            KubernetesApi cluster,
-            PolicyObject policy,
-            ObjectNode content,
-            String name,
-            Throwable e) {
-        return is(e, Reason.ALREADY_EXISTS)
-                ? cluster.mergePatch(policy.kind(), "", name, content).mapEmpty()
-                : Future.failedFuture(e);
-    }
-
-    private static boolean is(Throwable e, Reason reason) {
-        return e instanceof KubernetesFailure f && f.reason() == reason;
-    }
-
-    private static Future<Void> create(KubernetesApi cluster, PolicyObject policy) {
-        return cluster.create(policy.kind(), KubernetesJson.object(policy.object())).mapEmpty();
-    }
+  private static Future<Void> create(KubernetesApi cluster, PolicyObject policy) {
+    return cluster.create(policy.kind(), KubernetesJson.object(policy.object())).mapEmpty();
+  }
 }

@@ -31,170 +31,165 @@ import java.util.TreeMap;
  */
 public final class FenceWrites {
 
-    private record FenceRef(ClusterId cluster, String namespace) {}
+  private record FenceRef(ClusterId cluster, String namespace) {}
 
-    /**
-     * @param observed the fencing tokens that were observed
-     * @param desired the desired fencing tokens; a VM without one is unfenced
-     */
-    private record PendingChange(
-            Set<String> vms,
-            Map<String, String> observed,
-            Map<String, String> desired,
-            Promise<Void> done) {
+  /**
+   * @param observed the fencing tokens that were observed
+   * @param desired the desired fencing tokens; a VM without one is unfenced
+   */
+  private record PendingChange(
+      Set<String> vms,
+      Map<String, String> observed,
+      Map<String, String> desired,
+      Promise<Void> done) {
 
-        boolean isStillValid(Map<String, String> claims) {
-            return vms.stream().allMatch(vm -> Objects.equals(observed.get(vm), claims.get(vm)));
-        }
+    boolean isStillValid(Map<String, String> claims) {
+      return vms.stream().allMatch(vm -> Objects.equals(observed.get(vm), claims.get(vm)));
     }
+  }
 
-    private final Ports ports;
-    private final TenantView view;
-    private final Map<FenceRef, List<PendingChange>> waiting = new HashMap<>();
+  private final Ports ports;
+  private final TenantView view;
+  private final Map<FenceRef, List<PendingChange>> waiting = new HashMap<>();
 
-    public FenceWrites(Ports ports, TenantView view) {
-        this.ports = ports;
-        this.view = view;
+  public FenceWrites(Ports ports, TenantView view) {
+    this.ports = ports;
+    this.view = view;
+  }
+
+  /** Fences VMs with a fencing token. */
+  public Future<?> fence(
+      ClusterId cluster,
+      String namespace,
+      Optional<FenceFact> observed,
+      Set<String> vms,
+      String claim) {
+    Map<String, String> wanted = new TreeMap<>();
+    vms.forEach(vm -> wanted.put(vm, claim));
+    return write(
+        new FenceRef(cluster, namespace),
+        new PendingChange(
+            vms, observed.map(FenceFact::claims).orElse(Map.of()), wanted, Promise.promise()));
+  }
+
+  /** Unfences VMs, provided that their fencing tokens are still the observed ones. */
+  public Future<?> unfence(
+      ClusterId cluster, String namespace, FenceFact observed, Set<String> vms) {
+    return write(
+        new FenceRef(cluster, namespace),
+        new PendingChange(vms, observed.claims(), Map.of(), Promise.promise()));
+  }
+
+  private Future<?> write(FenceRef ref, PendingChange change) {
+    List<PendingChange> others = waiting.get(ref);
+    if (others != null) {
+      others.add(change);
+    } else {
+      waiting.put(ref, new ArrayList<>());
+      write(ref, List.of(change));
     }
+    return change.done().future();
+  }
 
-    /** Fences VMs with a fencing token. */
-    public Future<?> fence(
-            ClusterId cluster,
-            String namespace,
-            Optional<FenceFact> observed,
-            Set<String> vms,
-            String claim) {
-        Map<String, String> wanted = new TreeMap<>();
-        vms.forEach(vm -> wanted.put(vm, claim));
-        return write(
-                new FenceRef(cluster, namespace),
-                new PendingChange(
-                        vms,
-                        observed.map(FenceFact::claims).orElse(Map.of()),
-                        wanted,
-                        Promise.promise()));
+  private void write(FenceRef ref, List<PendingChange> changes) {
+    Optional<FenceFact> fence =
+        view.get(
+            FenceFact.class,
+            ref.cluster().name(),
+            ResourceKind.CONFIG_MAP,
+            ref.namespace(),
+            ApiGroups.FENCE);
+    Map<String, String> claims = fence.map(FenceFact::claims).orElse(Map.of());
+    Set<String> taken = new HashSet<>();
+    List<PendingChange> now = new ArrayList<>();
+    for (PendingChange change : changes) {
+      if (change.isStillValid(claims) && change.vms().stream().noneMatch(taken::contains)) {
+        taken.addAll(change.vms());
+        now.add(change);
+      } else {
+        change.done().complete();
+      }
     }
-
-    /** Unfences VMs, provided that their fencing tokens are still the observed ones. */
-    public Future<?> unfence(
-            ClusterId cluster, String namespace, FenceFact observed, Set<String> vms) {
-        return write(
-                new FenceRef(cluster, namespace),
-                new PendingChange(vms, observed.claims(), Map.of(), Promise.promise()));
-    }
-
-    private Future<?> write(FenceRef ref, PendingChange change) {
-        List<PendingChange> others = waiting.get(ref);
-        if (others != null) {
-            others.add(change);
-        } else {
-            waiting.put(ref, new ArrayList<>());
-            write(ref, List.of(change));
-        }
-        return change.done().future();
-    }
-
-    private void write(FenceRef ref, List<PendingChange> changes) {
-        Optional<FenceFact> fence =
-                view.get(
-                        FenceFact.class,
-                        ref.cluster().name(),
-                        ResourceKind.CONFIG_MAP,
-                        ref.namespace(),
-                        ApiGroups.FENCE);
-        Map<String, String> claims = fence.map(FenceFact::claims).orElse(Map.of());
-        Set<String> taken = new HashSet<>();
-        List<PendingChange> now = new ArrayList<>();
-        for (PendingChange change : changes) {
-            if (change.isStillValid(claims) && change.vms().stream().noneMatch(taken::contains)) {
-                taken.addAll(change.vms());
-                now.add(change);
+    Future<?> written =
+        now.isEmpty()
+            ? Future.succeededFuture()
+            : fence.isPresent() ? patch(ref, fence.get(), now) : create(ref, now);
+    written.onComplete(
+        result -> {
+          for (PendingChange change : now) {
+            if (result.succeeded()) {
+              change.done().complete();
             } else {
-                change.done().complete();
+              change.done().fail(result.cause());
             }
-        }
-        Future<?> written =
-                now.isEmpty()
-                        ? Future.succeededFuture()
-                        : fence.isPresent() ? patch(ref, fence.get(), now) : create(ref, now);
-        written.onComplete(
-                result -> {
-                    for (PendingChange change : now) {
-                        if (result.succeeded()) {
-                            change.done().complete();
-                        } else {
-                            change.done().fail(result.cause());
-                        }
-                    }
-                    next(ref);
-                });
-    }
+          }
+          next(ref);
+        });
+  }
 
-    private void next(FenceRef ref) {
-        List<PendingChange> changes = Objects.requireNonNull(waiting.remove(ref));
-        if (!changes.isEmpty()) {
-            waiting.put(ref, new ArrayList<>());
-            write(ref, changes);
-        }
+  private void next(FenceRef ref) {
+    List<PendingChange> changes = Objects.requireNonNull(waiting.remove(ref));
+    if (!changes.isEmpty()) {
+      waiting.put(ref, new ArrayList<>());
+      write(ref, changes);
     }
+  }
 
-    private Future<?> create(FenceRef ref, List<PendingChange> changes) {
-        Map<String, String> claims = new TreeMap<>();
-        changes.forEach(change -> claims.putAll(change.desired()));
-        return ports.cluster(ref.cluster().name())
-                .create(
-                        ResourceKind.CONFIG_MAP,
-                        ResponseFacts.object(
-                                ResourceKind.CONFIG_MAP,
-                                ref.namespace(),
-                                ApiGroups.FENCE,
-                                Map.of(),
-                                Map.of("data", claims)))
-                .onSuccess(response -> updateView(ref, response));
-    }
-
-    /**
-     * Writes the batched changes. A key is removed only if it still has the observed fencing token.
-     */
-    private Future<?> patch(FenceRef ref, FenceFact fence, List<PendingChange> changes) {
-        JsonPatch patch = JsonPatch.create().testVersion(fence.meta().resourceVersion());
-        Map<String, String> added = new TreeMap<>();
-        for (PendingChange change : changes) {
-            added.putAll(change.desired());
-            for (String vm : change.vms()) {
-                String claim = fence.claims().get(vm);
-                if (!change.desired().containsKey(vm) && claim != null) {
-                    String path = "/data/" + JsonPatch.escape(vm);
-                    patch.test(path, claim).remove(path);
-                }
-            }
-        }
-        if (fence.claims().isEmpty() && !added.isEmpty()) {
-            patch.add("/data", added);
-        } else {
-            added.forEach((vm, claim) -> patch.add("/data/" + JsonPatch.escape(vm), claim));
-        }
-        return ResponseFacts.evictIfNotFound(
-                        view,
-                        key(ref),
-                        ports.cluster(ref.cluster().name())
-                                .patch(
-                                        ResourceKind.CONFIG_MAP,
-                                        ref.namespace(),
-                                        ApiGroups.FENCE,
-                                        patch))
-                .onSuccess(response -> updateView(ref, response));
-    }
-
-    private void updateView(FenceRef ref, GenericKubernetesResource response) {
-        view.applyResponse(key(ref), ResponseFacts.fence(response));
-    }
-
-    private static FactKey key(FenceRef ref) {
-        return new FactKey(
-                ref.cluster().name(),
-                ResourceKind.CONFIG_MAP.qualified(),
+  private Future<?> create(FenceRef ref, List<PendingChange> changes) {
+    Map<String, String> claims = new TreeMap<>();
+    changes.forEach(change -> claims.putAll(change.desired()));
+    return ports
+        .cluster(ref.cluster().name())
+        .create(
+            ResourceKind.CONFIG_MAP,
+            ResponseFacts.object(
+                ResourceKind.CONFIG_MAP,
                 ref.namespace(),
-                ApiGroups.FENCE);
+                ApiGroups.FENCE,
+                Map.of(),
+                Map.of("data", claims)))
+        .onSuccess(response -> updateView(ref, response));
+  }
+
+  /**
+   * Writes the batched changes. A key is removed only if it still has the observed fencing token.
+   */
+  private Future<?> patch(FenceRef ref, FenceFact fence, List<PendingChange> changes) {
+    JsonPatch patch = JsonPatch.create().testVersion(fence.meta().resourceVersion());
+    Map<String, String> added = new TreeMap<>();
+    for (PendingChange change : changes) {
+      added.putAll(change.desired());
+      for (String vm : change.vms()) {
+        String claim = fence.claims().get(vm);
+        if (!change.desired().containsKey(vm) && claim != null) {
+          String path = "/data/" + JsonPatch.escape(vm);
+          patch.test(path, claim).remove(path);
+        }
+      }
     }
+    if (fence.claims().isEmpty() && !added.isEmpty()) {
+      patch.add("/data", added);
+    } else {
+      added.forEach((vm, claim) -> patch.add("/data/" + JsonPatch.escape(vm), claim));
+    }
+    return ResponseFacts.evictIfNotFound(
+            view,
+            key(ref),
+            ports
+                .cluster(ref.cluster().name())
+                .patch(ResourceKind.CONFIG_MAP, ref.namespace(), ApiGroups.FENCE, patch))
+        .onSuccess(response -> updateView(ref, response));
+  }
+
+  private void updateView(FenceRef ref, GenericKubernetesResource response) {
+    view.applyResponse(key(ref), ResponseFacts.fence(response));
+  }
+
+  private static FactKey key(FenceRef ref) {
+    return new FactKey(
+        ref.cluster().name(),
+        ResourceKind.CONFIG_MAP.qualified(),
+        ref.namespace(),
+        ApiGroups.FENCE);
+  }
 }

@@ -19,38 +19,32 @@ import java.util.Set;
  * site.
  */
 public record NetworkUsers(Ports ports, TenantView view, ClusterId site, String namespace) {
-    public UnusedCopies copies() {
-        return new UnusedCopies(
-                namespace,
-                view.network().at(site, namespace),
-                view.get(
-                                FenceFact.class,
-                                site.name(),
-                                ResourceKind.CONFIG_MAP,
-                                namespace,
-                                ApiGroups.FENCE)
-                        .map(fence -> fence.claims().keySet())
-                        .orElse(Set.of()));
-    }
+  public UnusedCopies copies() {
+    return new UnusedCopies(
+        namespace,
+        view.network().at(site, namespace),
+        view.get(FenceFact.class, site.name(), ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+            .map(fence -> fence.claims().keySet())
+            .orElse(Set.of()));
+  }
 
-    /** Pods are not watched for this, so the API server is asked. */
-    public Future<Boolean> isInUse(ObjectRef id, JsonNode object) {
-        UnusedCopies here = copies();
-        if (here.appliesToVm(id.kind(), object)) {
-            return Future.succeededFuture(true);
-        }
-        return ports.cluster(site.name())
-                .find(
-                        ResourceKind.POD,
-                        namespace,
-                        null,
-                        pod ->
-                                !RunningVms.isFinal(pod)
-                                        && !here.fenced().contains(RunningVms.vmOf(pod))
-                                        && new PodSelection(
-                                                        here.site(),
-                                                        List.of(pod.at("/metadata/labels")))
-                                                .applies(id.kind(), object))
-                .map(pods -> !pods.isEmpty());
+  /** Pods are not watched for this, so the API server is asked. */
+  public Future<Boolean> isInUse(ObjectRef id, JsonNode object) {
+    UnusedCopies here = copies();
+    if (here.appliesToVm(id.kind(), object)) {
+      return Future.succeededFuture(true);
     }
+    return ports
+        .cluster(site.name())
+        .find(
+            ResourceKind.POD,
+            namespace,
+            null,
+            pod ->
+                !RunningVms.isFinal(pod)
+                    && !here.fenced().contains(RunningVms.vmOf(pod))
+                    && new PodSelection(here.site(), List.of(pod.at("/metadata/labels")))
+                        .applies(id.kind(), object))
+        .map(pods -> !pods.isEmpty());
+  }
 }

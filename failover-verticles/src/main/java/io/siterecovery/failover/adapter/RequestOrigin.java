@@ -14,15 +14,15 @@ import java.util.Optional;
  */
 public final class RequestOrigin {
 
-    public static Optional<ObjectRef> of(Tenant tenant, CustomResourceFact operation) {
-        String[] parts =
-                operation.meta().annotations().getOrDefault(ApiGroups.ORIGIN, "").split("/", -1);
-        return parts.length == 3
-                        && List.of(tenant.primary(), tenant.dr()).contains(parts[0])
-                        && tenant.ownsNamespace(parts[1])
-                ? Optional.of(new ObjectRef(parts[0], ResourceKind.FAILOVER, parts[1], parts[2]))
-                : Optional.empty();
-    }
+  public static Optional<ObjectRef> of(Tenant tenant, CustomResourceFact operation) {
+    String[] parts =
+        operation.meta().annotations().getOrDefault(ApiGroups.ORIGIN, "").split("/", -1);
+    return parts.length == 3
+            && List.of(tenant.primary(), tenant.dr()).contains(parts[0])
+            && tenant.ownsNamespace(parts[1])
+        ? Optional.of(new ObjectRef(parts[0], ResourceKind.FAILOVER, parts[1], parts[2]))
+        : Optional.empty();
+  }
 
-    private RequestOrigin() {}
+  private RequestOrigin() {}
 }

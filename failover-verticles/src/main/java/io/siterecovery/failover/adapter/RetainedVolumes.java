@@ -13,29 +13,28 @@ import java.util.Optional;
  */
 public final class RetainedVolumes {
 
-    /** Fails if the PersistentVolume exists and its reclaim policy is not {@code Retain}. */
-    public static Future<?> check(KubernetesApi cluster, String volume) {
-        return volume.isEmpty()
-                ? Future.succeededFuture()
-                : cluster.get(ResourceKind.PERSISTENT_VOLUME, "", volume)
-                        .map(RetainedVolumes::check);
-    }
+  /** Fails if the PersistentVolume exists and its reclaim policy is not {@code Retain}. */
+  public static Future<?> check(KubernetesApi cluster, String volume) {
+    return volume.isEmpty()
+        ? Future.succeededFuture()
+        : cluster.get(ResourceKind.PERSISTENT_VOLUME, "", volume).map(RetainedVolumes::check);
+  }
 
-    private static Optional<GenericKubernetesResource> check(
-            Optional<GenericKubernetesResource> volume) {
-        volume.ifPresent(
-                found -> {
-                    Object policy = found.get("spec", "persistentVolumeReclaimPolicy");
-                    if (!"Retain".equals(policy)) {
-                        throw new KubernetesFailure(
-                                KubernetesFailure.Reason.OTHER,
-                                0,
-                                "PersistentVolume %s has reclaim policy %s, not Retain, so its copy was not deleted"
-                                        .formatted(found.getMetadata().getName(), policy));
-                    }
-                });
-        return volume;
-    }
+  private static Optional<GenericKubernetesResource> check(
+      Optional<GenericKubernetesResource> volume) {
+    volume.ifPresent(
+        found -> {
+          Object policy = found.get("spec", "persistentVolumeReclaimPolicy");
+          if (!"Retain".equals(policy)) {
+            throw new KubernetesFailure(
+                KubernetesFailure.Reason.OTHER,
+                0,
+                "PersistentVolume %s has reclaim policy %s, not Retain, so its copy was not deleted"
+                    .formatted(found.getMetadata().getName(), policy));
+          }
+        });
+    return volume;
+  }
 
-    private RetainedVolumes() {}
+  private RetainedVolumes() {}
 }

@@ -16,91 +16,85 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunningVms {
 
-    /**
-     * Finds the VMIs, launcher pods and VolumeAttachments that remain of these VMs.
-     *
-     * @param volumes PersistentVolumes of these VMs, each with the name of its VM
-     */
-    public static Future<SourceInspection> inspect(
-            KubernetesApi cluster, String namespace, Set<String> vms, Map<String, String> volumes) {
-        Map<String, String> owners = new ConcurrentHashMap<>();
-        Map<String, String> hosts = new ConcurrentHashMap<>();
-        Future<List<String>> instances =
-                cluster.find(
-                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                        namespace,
-                        null,
-                        instance ->
-                                vms.contains(instance.at("/metadata/name").asText())
-                                        && !isFinal(instance)
-                                        && isOn(instance, "/status/nodeName", hosts));
-        Future<List<String>> launchers =
-                cluster.find(
-                        ResourceKind.POD,
-                        namespace,
-                        "kubevirt.io=virt-launcher",
-                        pod ->
-                                vms.contains(vmOf(pod))
-                                        && !isFinal(pod)
-                                        && isOf(vmOf(pod), pod, owners)
-                                        && isOn(pod, "/spec/nodeName", hosts));
-        Future<List<String>> attachments =
-                cluster.find(
-                        ResourceKind.VOLUME_ATTACHMENT,
-                        null,
-                        null,
-                        attachment -> {
-                            String volume =
-                                    attachment.at("/spec/source/persistentVolumeName").asText();
-                            return isOf(volumes.get(volume), attachment, owners)
-                                    && isOn(attachment, "/spec/nodeName", hosts);
-                        });
-        return Future.all(instances, launchers, attachments)
-                .map(
-                        _ ->
-                                new SourceInspection(
-                                        instances.result(),
-                                        launchers.result(),
-                                        attachments.result(),
-                                        owners,
-                                        hosts));
-    }
+  /**
+   * Finds the VMIs, launcher pods and VolumeAttachments that remain of these VMs.
+   *
+   * @param volumes PersistentVolumes of these VMs, each with the name of its VM
+   */
+  public static Future<SourceInspection> inspect(
+      KubernetesApi cluster, String namespace, Set<String> vms, Map<String, String> volumes) {
+    Map<String, String> owners = new ConcurrentHashMap<>();
+    Map<String, String> hosts = new ConcurrentHashMap<>();
+    Future<List<String>> instances =
+        cluster.find(
+            ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+            namespace,
+            null,
+            instance ->
+                vms.contains(instance.at("/metadata/name").asText())
+                    && !isFinal(instance)
+                    && isOn(instance, "/status/nodeName", hosts));
+    Future<List<String>> launchers =
+        cluster.find(
+            ResourceKind.POD,
+            namespace,
+            "kubevirt.io=virt-launcher",
+            pod ->
+                vms.contains(vmOf(pod))
+                    && !isFinal(pod)
+                    && isOf(vmOf(pod), pod, owners)
+                    && isOn(pod, "/spec/nodeName", hosts));
+    Future<List<String>> attachments =
+        cluster.find(
+            ResourceKind.VOLUME_ATTACHMENT,
+            null,
+            null,
+            attachment -> {
+              String volume = attachment.at("/spec/source/persistentVolumeName").asText();
+              return isOf(volumes.get(volume), attachment, owners)
+                  && isOn(attachment, "/spec/nodeName", hosts);
+            });
+    return Future.all(instances, launchers, attachments)
+        .map(
+            _ ->
+                new SourceInspection(
+                    instances.result(), launchers.result(), attachments.result(), owners, hosts));
+  }
 
-    /** Records the VM of an object. Returns whether the object belongs to one of these VMs. */
-    private static boolean isOf(@Nullable String vm, JsonNode object, Map<String, String> owners) {
-        if (vm != null) {
-            owners.put(object.at("/metadata/name").asText(), vm);
-        }
-        return vm != null;
+  /** Records the VM of an object. Returns whether the object belongs to one of these VMs. */
+  private static boolean isOf(@Nullable String vm, JsonNode object, Map<String, String> owners) {
+    if (vm != null) {
+      owners.put(object.at("/metadata/name").asText(), vm);
     }
+    return vm != null;
+  }
 
-    /** Records the node of an object. If a VM has objects on two nodes, its node is unknown. */
-    private static boolean isOn(JsonNode object, String field, Map<String, String> hosts) {
-        hosts.merge(
-                object.at("/metadata/name").asText(),
-                object.at(field).asText(""),
-                (one, other) -> one.equals(other) ? one : "");
-        return true;
+  /** Records the node of an object. If a VM has objects on two nodes, its node is unknown. */
+  private static boolean isOn(JsonNode object, String field, Map<String, String> hosts) {
+    hosts.merge(
+        object.at("/metadata/name").asText(),
+        object.at(field).asText(""),
+        (one, other) -> one.equals(other) ? one : "");
+    return true;
+  }
+
+  public static boolean isFinal(JsonNode object) {
+    String phase = object.at("/status/phase").asText();
+    return phase.equals("Succeeded") || phase.equals("Failed");
+  }
+
+  /**
+   * The VM of a launcher pod. Up to KubeVirt 1.6, the label contains the guest's hostname, so it is
+   * only a fallback.
+   */
+  public static String vmOf(JsonNode pod) {
+    String domain = pod.at("/metadata/annotations").path("kubevirt.io/domain").asText();
+    if (!domain.isEmpty()) {
+      return domain;
     }
+    JsonNode labels = pod.at("/metadata/labels");
+    return labels.path("vmi.kubevirt.io/id").asText(labels.path("vm.kubevirt.io/name").asText(""));
+  }
 
-    public static boolean isFinal(JsonNode object) {
-        String phase = object.at("/status/phase").asText();
-        return phase.equals("Succeeded") || phase.equals("Failed");
-    }
-
-    /**
-     * The VM of a launcher pod. Up to KubeVirt 1.6, the label contains the guest's hostname, so it
-     * is only a fallback.
-     */
-    public static String vmOf(JsonNode pod) {
-        String domain = pod.at("/metadata/annotations").path("kubevirt.io/domain").asText();
-        if (!domain.isEmpty()) {
-            return domain;
-        }
-        JsonNode labels = pod.at("/metadata/labels");
-        return labels.path("vmi.kubevirt.io/id")
-                .asText(labels.path("vm.kubevirt.io/name").asText(""));
-    }
-
-    private RunningVms() {}
+  private RunningVms() {}
 }

@@ -8,12 +8,12 @@ import io.siterecovery.failover.core.ownership.GroupId;
  */
 public interface Capability {
 
-    /** Enqueues whatever depends on the changed facts. */
-    void changed(ChangeBatch batch);
+  /** Enqueues whatever depends on the changed facts. */
+  void changed(ChangeBatch batch);
 
-    /** Enqueues a group without a known change. Called by the periodic resync. */
-    default void enqueue(GroupId group) {}
+  /** Enqueues a group without a known change. Called by the periodic resync. */
+  default void enqueue(GroupId group) {}
 
-    /** Releases watches and connections. The runtime has stopped the queues and loops by then. */
-    default void close() {}
+  /** Releases watches and connections. The runtime has stopped the queues and loops by then. */
+  default void close() {}
 }

@@ -17,34 +17,34 @@ import java.util.Set;
  * @param redefined the subset of {@code groups} with changes other than VMs starting or stopping
  */
 public record ChangeBatch(
-        boolean everything, List<Change> changes, List<GroupId> groups, List<GroupId> redefined) {
+    boolean everything, List<Change> changes, List<GroupId> groups, List<GroupId> redefined) {
 
-    /** The batch for a periodic resync. */
-    public static final ChangeBatch EVERYTHING =
-            new ChangeBatch(true, List.of(), List.of(), List.of());
+  /** The batch for a periodic resync. */
+  public static final ChangeBatch EVERYTHING =
+      new ChangeBatch(true, List.of(), List.of(), List.of());
 
-    public ChangeBatch {
-        changes = List.copyOf(changes);
-        groups = List.copyOf(groups);
-        redefined = List.copyOf(redefined);
+  public ChangeBatch {
+    changes = List.copyOf(changes);
+    groups = List.copyOf(groups);
+    redefined = List.copyOf(redefined);
+  }
+
+  /**
+   * The names of a store's objects in {@code dr-<d>} that may have changed or been deleted. It
+   * serves the kinds that arrive as {@link Change.Resource}.
+   */
+  public Set<String> namesIn(ResourceStore<?, ?> store) {
+    Set<String> names = new LinkedHashSet<>();
+    if (everything) {
+      store.cached().forEach(resource -> names.add(resource.name()));
     }
-
-    /**
-     * The names of a store's objects in {@code dr-<d>} that may have changed or been deleted. It
-     * serves the kinds that arrive as {@link Change.Resource}.
-     */
-    public Set<String> namesIn(ResourceStore<?, ?> store) {
-        Set<String> names = new LinkedHashSet<>();
-        if (everything) {
-            store.cached().forEach(resource -> names.add(resource.name()));
-        }
-        for (Change change : changes) {
-            if (change instanceof Change.Resource resource
-                    && resource.is(store.type().kind())
-                    && resource.object().cluster().equals(FactKey.QUORUM)) {
-                names.add(resource.object().name());
-            }
-        }
-        return names;
+    for (Change change : changes) {
+      if (change instanceof Change.Resource resource
+          && resource.is(store.type().kind())
+          && resource.object().cluster().equals(FactKey.QUORUM)) {
+        names.add(resource.object().name());
+      }
     }
+    return names;
+  }
 }

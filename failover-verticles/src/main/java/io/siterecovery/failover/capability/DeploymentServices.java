@@ -21,24 +21,24 @@ import io.siterecovery.platform.Tenant;
  * @param everythingChanged triggers a reconcile of everything, in all capabilities
  */
 public record DeploymentServices(
-        Ports ports,
-        TenantRuntime runtime,
-        Decisions decisions,
-        TenantView view,
-        GroupViews views,
-        OwnershipStore ownerships,
-        FencePolicies policies,
-        FenceWrites fences,
-        GroupObjects groupObjects,
-        DrbdRequests drbdRequests,
-        DeferredWork deferred,
-        Runnable everythingChanged) {
+    Ports ports,
+    TenantRuntime runtime,
+    Decisions decisions,
+    TenantView view,
+    GroupViews views,
+    OwnershipStore ownerships,
+    FencePolicies policies,
+    FenceWrites fences,
+    GroupObjects groupObjects,
+    DrbdRequests drbdRequests,
+    DeferredWork deferred,
+    Runnable everythingChanged) {
 
-    public Tenant tenant() {
-        return ports.tenant();
-    }
+  public Tenant tenant() {
+    return ports.tenant();
+  }
 
-    public <S extends Record, T extends Record> ResourceStore<S, T> store(TypedKind<S, T> type) {
-        return new ResourceStore<>(ports, view, type);
-    }
+  public <S extends Record, T extends Record> ResourceStore<S, T> store(TypedKind<S, T> type) {
+    return new ResourceStore<>(ports, view, type);
+  }
 }

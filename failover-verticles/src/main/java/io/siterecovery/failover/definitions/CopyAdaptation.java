@@ -17,47 +17,46 @@ import java.util.stream.Collectors;
 /** Computes the site-specific differences between a synced resource and its source. */
 final class CopyAdaptation {
 
-    static Adaptation of(
-            DefinitionPair pair, Direction direction, GroupObservation observed, Tenant tenant) {
-        Optional<Member> guest =
-                pair.id().kind().equals(ResourceKind.VIRTUAL_MACHINE)
-                        ? observed.site(direction.from())
-                                .flatMap(
-                                        site ->
-                                                site.members().stream()
-                                                        .filter(m -> m.name().equals(pair.vm()))
-                                                        .findAny())
-                        : Optional.empty();
-        return new Adaptation(
-                storageClasses(direction, tenant),
-                guest.map(DefinitionPairs::macs).orElse(Map.of()),
-                guest.flatMap(DefinitionPairs::firmware),
-                guest.flatMap(DefinitionPairs::serial),
-                localDiscs(pair, observed));
-    }
+  static Adaptation of(
+      DefinitionPair pair, Direction direction, GroupObservation observed, Tenant tenant) {
+    Optional<Member> guest =
+        pair.id().kind().equals(ResourceKind.VIRTUAL_MACHINE)
+            ? observed
+                .site(direction.from())
+                .flatMap(
+                    site ->
+                        site.members().stream().filter(m -> m.name().equals(pair.vm())).findAny())
+            : Optional.empty();
+    return new Adaptation(
+        storageClasses(direction, tenant),
+        guest.map(DefinitionPairs::macs).orElse(Map.of()),
+        guest.flatMap(DefinitionPairs::firmware),
+        guest.flatMap(DefinitionPairs::serial),
+        localDiscs(pair, observed));
+  }
 
-    /** CD-ROMs that exist at only one site. Each site keeps its own. */
-    private static Set<String> localDiscs(DefinitionPair pair, GroupObservation observed) {
-        return observed.sites().stream()
-                .flatMap(site -> site.members().stream())
-                .filter(member -> member.name().equals(pair.vm()))
-                .flatMap(member -> member.localDiscs().stream())
-                .collect(Collectors.toSet());
-    }
+  /** CD-ROMs that exist at only one site. Each site keeps its own. */
+  private static Set<String> localDiscs(DefinitionPair pair, GroupObservation observed) {
+    return observed.sites().stream()
+        .flatMap(site -> site.members().stream())
+        .filter(member -> member.name().equals(pair.vm()))
+        .flatMap(member -> member.localDiscs().stream())
+        .collect(Collectors.toSet());
+  }
 
-    private static Map<String, String> storageClasses(Direction direction, Tenant tenant) {
-        Map<String, String> classes = new HashMap<>();
-        boolean out = direction.from().equals(new ClusterId(tenant.primary()));
-        var mappings = tenant.zone().storageClassMappings();
-        if (mappings != null) {
-            mappings.forEach(
-                    m ->
-                            classes.put(
-                                    out ? m.primaryStorageClass() : m.drStorageClass(),
-                                    out ? m.drStorageClass() : m.primaryStorageClass()));
-        }
-        return classes;
+  private static Map<String, String> storageClasses(Direction direction, Tenant tenant) {
+    Map<String, String> classes = new HashMap<>();
+    boolean out = direction.from().equals(new ClusterId(tenant.primary()));
+    var mappings = tenant.zone().storageClassMappings();
+    if (mappings != null) {
+      mappings.forEach(
+          m ->
+              classes.put(
+                  out ? m.primaryStorageClass() : m.drStorageClass(),
+                  out ? m.drStorageClass() : m.primaryStorageClass()));
     }
+    return classes;
+  }
 
-    private CopyAdaptation() {}
+  private CopyAdaptation() {}
 }

@@ -32,116 +32,107 @@ import java.util.stream.Collectors;
  */
 final class PodAffinityCheck {
 
-    static final Duration CACHE_TTL = Duration.ofSeconds(60);
+  static final Duration CACHE_TTL = Duration.ofSeconds(60);
 
-    /**
-     * @param pods namespace and label selector of the affinity term
-     */
-    private record Rule(String vm, String pods) {
+  /**
+   * @param pods namespace and label selector of the affinity term
+   */
+  private record Rule(String vm, String pods) {
 
-        String namespace() {
-            return pods.split(" ", 2)[0];
-        }
-
-        String selector() {
-            return pods.split(" ", 2)[1];
-        }
+    String namespace() {
+      return pods.split(" ", 2)[0];
     }
 
-    private record CachedResult(
-            Direction direction, List<Rule> rules, Instant until, List<String> waiting) {}
-
-    private final Ports ports;
-    private final Map<GroupId, CachedResult> results = new HashMap<>();
-
-    PodAffinityCheck(Ports ports) {
-        this.ports = ports;
+    String selector() {
+      return pods.split(" ", 2)[1];
     }
+  }
 
-    /** One message per unschedulable VM, naming the missing pods. */
-    List<String> waiting(GroupId group, GroupObservation observed, Direction direction) {
-        List<Member> members =
-                observed.site(direction.from())
-                        .map(GroupObservation.Site::members)
-                        .orElse(List.of());
-        List<Rule> rules =
-                members.stream()
-                        .flatMap(member -> rules(member).stream())
-                        .filter(rule -> rule.namespace().equals(group.namespace()))
-                        .toList();
-        if (rules.isEmpty()) {
-            results.remove(group);
-            return List.of();
-        }
-        CachedResult last = results.get(group);
-        if (last != null
-                && last.direction().equals(direction)
-                && last.rules().equals(rules)
-                && last.until().isAfter(observed.now())) {
-            return last.waiting();
-        }
-        Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
-        List<String> waiting =
-                rules.stream()
-                        .filter(rule -> await(isUnmet(rule, names, direction)))
-                        .map(
-                                rule ->
-                                        "VM %s cannot be scheduled on %s until a pod matching %s runs in namespace %s (required podAffinity)"
-                                                .formatted(
-                                                        rule.vm(),
-                                                        direction.to(),
-                                                        rule.selector(),
-                                                        rule.namespace()))
-                        .toList();
-        results.put(
-                group, new CachedResult(direction, rules, observed.now().plus(CACHE_TTL), waiting));
-        return waiting;
+  private record CachedResult(
+      Direction direction, List<Rule> rules, Instant until, List<String> waiting) {}
+
+  private final Ports ports;
+  private final Map<GroupId, CachedResult> results = new HashMap<>();
+
+  PodAffinityCheck(Ports ports) {
+    this.ports = ports;
+  }
+
+  /** One message per unschedulable VM, naming the missing pods. */
+  List<String> waiting(GroupId group, GroupObservation observed, Direction direction) {
+    List<Member> members =
+        observed.site(direction.from()).map(GroupObservation.Site::members).orElse(List.of());
+    List<Rule> rules =
+        members.stream()
+            .flatMap(member -> rules(member).stream())
+            .filter(rule -> rule.namespace().equals(group.namespace()))
+            .toList();
+    if (rules.isEmpty()) {
+      results.remove(group);
+      return List.of();
     }
-
-    /** When the cached result expires; empty if no VM of the group has such a rule. */
-    Optional<Instant> requeueAt(GroupId group) {
-        return Optional.ofNullable(results.get(group)).map(CachedResult::until);
+    CachedResult last = results.get(group);
+    if (last != null
+        && last.direction().equals(direction)
+        && last.rules().equals(rules)
+        && last.until().isAfter(observed.now())) {
+      return last.waiting();
     }
+    Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
+    List<String> waiting =
+        rules.stream()
+            .filter(rule -> await(isUnmet(rule, names, direction)))
+            .map(
+                rule ->
+                    "VM %s cannot be scheduled on %s until a pod matching %s runs in namespace %s (required podAffinity)"
+                        .formatted(rule.vm(), direction.to(), rule.selector(), rule.namespace()))
+            .toList();
+    results.put(group, new CachedResult(direction, rules, observed.now().plus(CACHE_TTL), waiting));
+    return waiting;
+  }
 
-    void forget(GroupId group) {
-        results.remove(group);
-    }
+  /** When the cached result expires; empty if no VM of the group has such a rule. */
+  Optional<Instant> requeueAt(GroupId group) {
+    return Optional.ofNullable(results.get(group)).map(CachedResult::until);
+  }
 
-    /** A failed call does not count as an unmet rule. */
-    private Future<Boolean> isUnmet(Rule rule, Set<String> members, Direction direction) {
+  void forget(GroupId group) {
+    results.remove(group);
+  }
 
-        return has(direction.to(), rule, _ -> true)
-                .compose(
-                        there ->
-                                there
-                                        ? Future.succeededFuture(there)
-                                        : has(
-                                                direction.from(),
-                                                rule,
-                                                pod -> members.contains(RunningVms.vmOf(pod))))
-                .map(met -> !met)
-                .otherwise(false);
-    }
+  /** A failed call does not count as an unmet rule. */
+  private Future<Boolean> isUnmet(Rule rule, Set<String> members, Direction direction) {
 
-    private Future<Boolean> has(ClusterId site, Rule rule, Predicate<JsonNode> which) {
-        return ports.cluster(site.name())
-                .find(
-                        ResourceKind.POD,
-                        rule.namespace(),
-                        rule.selector(),
-                        which.and(pod -> !RunningVms.isFinal(pod)))
-                .map(found -> !found.isEmpty());
-    }
+    return has(direction.to(), rule, _ -> true)
+        .compose(
+            there ->
+                there
+                    ? Future.succeededFuture(there)
+                    : has(direction.from(), rule, pod -> members.contains(RunningVms.vmOf(pod))))
+        .map(met -> !met)
+        .otherwise(false);
+  }
 
-    private static List<Rule> rules(Member member) {
-        return member
-                .vm()
-                .map(VirtualMachineFact::definition)
-                .map(VirtualMachineDefinition::host)
-                .map(HostNeeds::beside)
-                .orElse(List.of())
-                .stream()
-                .map(pods -> new Rule(member.name(), pods))
-                .toList();
-    }
+  private Future<Boolean> has(ClusterId site, Rule rule, Predicate<JsonNode> which) {
+    return ports
+        .cluster(site.name())
+        .find(
+            ResourceKind.POD,
+            rule.namespace(),
+            rule.selector(),
+            which.and(pod -> !RunningVms.isFinal(pod)))
+        .map(found -> !found.isEmpty());
+  }
+
+  private static List<Rule> rules(Member member) {
+    return member
+        .vm()
+        .map(VirtualMachineFact::definition)
+        .map(VirtualMachineDefinition::host)
+        .map(HostNeeds::beside)
+        .orElse(List.of())
+        .stream()
+        .map(pods -> new Rule(member.name(), pods))
+        .toList();
+  }
 }

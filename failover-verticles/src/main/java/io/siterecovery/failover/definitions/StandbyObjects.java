@@ -21,69 +21,66 @@ import java.util.Optional;
 
 /** Determines from the facts whether the standby site could start a VM after its edit. */
 record StandbyObjects(
-        TenantView view, GroupViews views, GroupObservation observed, SyncCache memory, String vm)
-        implements StandbyCheck {
+    TenantView view, GroupViews views, GroupObservation observed, SyncCache memory, String vm)
+    implements StandbyCheck {
 
-    @Override
-    public boolean describes(JsonNode source) {
-        String digest = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, source);
-        return definition().filter(fact -> !fact.digest().equals(digest)).isEmpty();
-    }
+  @Override
+  public boolean describes(JsonNode source) {
+    String digest = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, source);
+    return definition().filter(fact -> !fact.digest().equals(digest)).isEmpty();
+  }
 
-    @Override
-    public boolean replacesDisk() {
-        return member().disks().stream()
-                .anyMatch(disk -> addedDisks().isReplacement(activeSite(), member(), disk));
-    }
+  @Override
+  public boolean replacesDisk() {
+    return member().disks().stream()
+        .anyMatch(disk -> addedDisks().isReplacement(activeSite(), member(), disk));
+  }
 
-    @Override
-    public Optional<Obstacle> newObstacle(boolean sizeOnly) {
-        ClusterId standby = memory.direction.to();
-        SiteObjectName name = new SiteObjectName(observed.group().namespace(), vm);
-        EditFit fit = new EditFit(observed, standby, memory.quota);
-        return definition()
-                .flatMap(
-                        edited ->
-                                fit.obstacle(
-                                        member(), views.demand(standby, name, edited), sizeOnly));
-    }
+  @Override
+  public Optional<Obstacle> newObstacle(boolean sizeOnly) {
+    ClusterId standby = memory.direction.to();
+    SiteObjectName name = new SiteObjectName(observed.group().namespace(), vm);
+    EditFit fit = new EditFit(observed, standby, memory.quota);
+    return definition()
+        .flatMap(edited -> fit.obstacle(member(), views.demand(standby, name, edited), sizeOnly));
+  }
 
-    @Override
-    public boolean isAvailable(ObjectRef id) {
-        if (id.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
-            return exists(id)
-                    && member().disks().stream()
-                            .filter(disk -> disk.claim().equals(id.name()))
-                            .noneMatch(disk -> addedDisks().staysAt(activeSite(), member(), disk));
-        }
-        if (!id.namespace().isEmpty() && !id.namespace().equals(observed.group().namespace())) {
-            return memory.missingNetworks.stream()
-                    .noneMatch(problem -> problem.prevents() && problem.id().equals(id));
-        }
-        // Other kinds are not watched, so the VM would wait for them forever.
-        return !ResourceKind.CONFIGURATION.contains(id.kind()) || exists(id);
+  @Override
+  public boolean isAvailable(ObjectRef id) {
+    if (id.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
+      return exists(id)
+          && member().disks().stream()
+              .filter(disk -> disk.claim().equals(id.name()))
+              .noneMatch(disk -> addedDisks().staysAt(activeSite(), member(), disk));
     }
+    if (!id.namespace().isEmpty() && !id.namespace().equals(observed.group().namespace())) {
+      return memory.missingNetworks.stream()
+          .noneMatch(problem -> problem.prevents() && problem.id().equals(id));
+    }
+    // Other kinds are not watched, so the VM would wait for them forever.
+    return !ResourceKind.CONFIGURATION.contains(id.kind()) || exists(id);
+  }
 
-    private boolean exists(ObjectRef id) {
-        // Only the fact about a network shows the device that it needs.
-        return (memory.wasWritten(id) && !id.kind().equals(ResourceKind.NETWORK_ATTACHMENT))
-                || view.list(memory.direction.to().name(), id.kind(), id.namespace())
-                        .containsKey(id.name());
-    }
+  private boolean exists(ObjectRef id) {
+    // Only the fact about a network shows the device that it needs.
+    return (memory.wasWritten(id) && !id.kind().equals(ResourceKind.NETWORK_ATTACHMENT))
+        || view.list(memory.direction.to().name(), id.kind(), id.namespace())
+            .containsKey(id.name());
+  }
 
-    private AddedDisks addedDisks() {
-        return new AddedDisks(view, observed.sites());
-    }
+  private AddedDisks addedDisks() {
+    return new AddedDisks(view, observed.sites());
+  }
 
-    private Site activeSite() {
-        return observed.site(memory.direction.from()).orElseThrow();
-    }
+  private Site activeSite() {
+    return observed.site(memory.direction.from()).orElseThrow();
+  }
 
-    private Member member() {
-        return activeSite().member(vm).orElseThrow();
-    }
+  private Member member() {
+    return activeSite().member(vm).orElseThrow();
+  }
 
-    private Optional<VirtualMachineDefinition> definition() {
-        return member().vm().map(VirtualMachineFact::definition);
-    }
+  private Optional<VirtualMachineDefinition> definition() {
+    return member().vm().map(VirtualMachineFact::definition);
+  }
 }

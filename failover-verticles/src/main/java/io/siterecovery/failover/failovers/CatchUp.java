@@ -23,80 +23,79 @@ import java.util.Optional;
  * Lag} draws the conclusions.
  */
 final class CatchUp {
-    /** The end of the facts' topic, read after a deadline had passed. */
-    record FactsEnd(Instant askedAt, long offset) {}
+  /** The end of the facts' topic, read after a deadline had passed. */
+  record FactsEnd(Instant askedAt, long offset) {}
 
-    private final TenantRuntime runtime;
-    private final ViewLag view;
-    private final EventWriter kafka;
-    private final StartProgress starts = new StartProgress();
+  private final TenantRuntime runtime;
+  private final ViewLag view;
+  private final EventWriter kafka;
+  private final StartProgress starts = new StartProgress();
 
-    CatchUp(DeploymentServices services) {
-        this.runtime = services.runtime();
-        this.view = services.view().lag();
-        this.kafka = services.ports().writer();
+  CatchUp(DeploymentServices services) {
+    this.runtime = services.runtime();
+    this.view = services.view().lag();
+    this.kafka = services.ports().writer();
+  }
+
+  Lag lag(Stored stored, FailoverMemory memory, Instant now) {
+    Instant since = Objects.requireNonNullElse(memory.advancedAt, stored.fact().meta().createdAt());
+    Instant from =
+        stored.state() instanceof StartingVms starting
+            ? starts.countsFrom(starting.accepted().target(), since)
+            : since;
+    return new Lag(
+        view.isBehind(now), Duration.between(since, from).plus(view.lostSince(from, now)));
+  }
+
+  /** Notes how far the target has come with the VMs of a failover. */
+  void starting(Site target, FailoverMemory memory, Instant now) {
+    List<VirtualMachineInstanceFact> instances =
+        target.members().stream().flatMap(member -> member.instance().stream()).toList();
+    long running = instances.stream().filter(VirtualMachineInstanceFact::isRunning).count();
+    starts.observe(memory, target.cluster(), instances.size(), running, now);
+  }
+
+  /** The new deadline runs from the decision, although the write may have waited in a queue. */
+  void advanced(FailoverMemory memory, Instant decidedAt) {
+    memory.advancedAt = decidedAt;
+    view.finished(decidedAt, runtime.now());
+  }
+
+  /**
+   * Reads the end of the facts' topic once a step is overdue. Facts have no heartbeat, so nothing
+   * else shows that the one which completes the step is waiting unread.
+   *
+   * @return whether it has waited for Kafka, which makes the caller's copy of the object stale
+   */
+  boolean readFactsEnd(Stored stored, FailoverMemory memory) {
+    Optional<Instant> missed = missedDeadline(stored, memory);
+    FactsEnd known = memory.factsEnd;
+    Instant now = runtime.now();
+    if (missed.isEmpty()
+        || view.isBehind(now)
+        || (known != null && known.askedAt().isAfter(missed.get()))) {
+      return false;
     }
+    // If Kafka is unavailable, the timeout or the refusal reports that.
+    long end =
+        kafka.outage().filter(outage -> !outage.ended()).isPresent()
+            ? 0
+            : await(kafka.endOffset(Topics.clusters(runtime.tenant())).otherwise(0L));
+    memory.factsEnd = new FactsEnd(now, end);
+    return true;
+  }
 
-    Lag lag(Stored stored, FailoverMemory memory, Instant now) {
-        Instant since =
-                Objects.requireNonNullElse(memory.advancedAt, stored.fact().meta().createdAt());
-        Instant from =
-                stored.state() instanceof StartingVms starting
-                        ? starts.countsFrom(starting.accepted().target(), since)
-                        : since;
-        return new Lag(
-                view.isBehind(now), Duration.between(since, from).plus(view.lostSince(from, now)));
-    }
+  /** Whether an overdue step waits for facts that were published before its deadline. */
+  boolean awaitsFacts(Stored stored, FailoverMemory memory) {
+    FactsEnd end = memory.factsEnd;
+    boolean unread =
+        view.isBehind(runtime.now()) || (end != null && !view.hasFactsUntil(end.offset()));
+    return unread && missedDeadline(stored, memory).isPresent();
+  }
 
-    /** Notes how far the target has come with the VMs of a failover. */
-    void starting(Site target, FailoverMemory memory, Instant now) {
-        List<VirtualMachineInstanceFact> instances =
-                target.members().stream().flatMap(member -> member.instance().stream()).toList();
-        long running = instances.stream().filter(VirtualMachineInstanceFact::isRunning).count();
-        starts.observe(memory, target.cluster(), instances.size(), running, now);
-    }
-
-    /** The new deadline runs from the decision, although the write may have waited in a queue. */
-    void advanced(FailoverMemory memory, Instant decidedAt) {
-        memory.advancedAt = decidedAt;
-        view.finished(decidedAt, runtime.now());
-    }
-
-    /**
-     * Reads the end of the facts' topic once a step is overdue. Facts have no heartbeat, so nothing
-     * else shows that the one which completes the step is waiting unread.
-     *
-     * @return whether it has waited for Kafka, which makes the caller's copy of the object stale
-     */
-    boolean readFactsEnd(Stored stored, FailoverMemory memory) {
-        Optional<Instant> missed = missedDeadline(stored, memory);
-        FactsEnd known = memory.factsEnd;
-        Instant now = runtime.now();
-        if (missed.isEmpty()
-                || view.isBehind(now)
-                || (known != null && known.askedAt().isAfter(missed.get()))) {
-            return false;
-        }
-        // If Kafka is unavailable, the timeout or the refusal reports that.
-        long end =
-                kafka.outage().filter(outage -> !outage.ended()).isPresent()
-                        ? 0
-                        : await(kafka.endOffset(Topics.clusters(runtime.tenant())).otherwise(0L));
-        memory.factsEnd = new FactsEnd(now, end);
-        return true;
-    }
-
-    /** Whether an overdue step waits for facts that were published before its deadline. */
-    boolean awaitsFacts(Stored stored, FailoverMemory memory) {
-        FactsEnd end = memory.factsEnd;
-        boolean unread =
-                view.isBehind(runtime.now()) || (end != null && !view.hasFactsUntil(end.offset()));
-        return unread && missedDeadline(stored, memory).isPresent();
-    }
-
-    private Optional<Instant> missedDeadline(Stored stored, FailoverMemory memory) {
-        Instant now = runtime.now();
-        return lag(stored, memory, now)
-                .missedDeadline(stored.state(), stored.request(), stored.limits(), now);
-    }
+  private Optional<Instant> missedDeadline(Stored stored, FailoverMemory memory) {
+    Instant now = runtime.now();
+    return lag(stored, memory, now)
+        .missedDeadline(stored.state(), stored.request(), stored.limits(), now);
+  }
 }

@@ -14,38 +14,35 @@ import io.siterecovery.failover.view.facts.TypedKind;
 
 /** The stores and clients that failovers use. */
 record FailoverAdapters(
-        FailoverRecords records,
-        FailoverStore store,
-        FailoverEffects effects,
-        GroupObjects groupObjects,
-        NodeTaints nodeTaints,
-        OwnershipStore ownerships,
-        LockLease leases,
-        FieldManagerLookup fieldManagers,
-        OperationLog log,
-        DrbdRequests drbdRequests) {
+    FailoverRecords records,
+    FailoverStore store,
+    FailoverEffects effects,
+    GroupObjects groupObjects,
+    NodeTaints nodeTaints,
+    OwnershipStore ownerships,
+    LockLease leases,
+    FieldManagerLookup fieldManagers,
+    OperationLog log,
+    DrbdRequests drbdRequests) {
 
-    static FailoverAdapters of(DeploymentServices services) {
-        Ports ports = services.ports();
-        TenantView view = services.view();
-        return new FailoverAdapters(
-                new FailoverRecords(services.tenant()),
-                new FailoverStore(services.store(TypedKind.FAILOVER)),
-                new FailoverEffects(ports, services.policies(), view),
-                services.groupObjects(),
-                new NodeTaints(ports, view),
-                services.ownerships(),
-                new LockLease(
-                        ports,
-                        services.ownerships(),
-                        site ->
-                                view.reachability(site)
-                                        .filter(ReachabilityFact::reachable)
-                                        .isPresent(),
-                        services.everythingChanged(),
-                        services.deferred()),
-                new FieldManagerLookup(ports),
-                new OperationLog(ports, services.deferred()),
-                services.drbdRequests());
-    }
+  static FailoverAdapters of(DeploymentServices services) {
+    Ports ports = services.ports();
+    TenantView view = services.view();
+    return new FailoverAdapters(
+        new FailoverRecords(services.tenant()),
+        new FailoverStore(services.store(TypedKind.FAILOVER)),
+        new FailoverEffects(ports, services.policies(), view),
+        services.groupObjects(),
+        new NodeTaints(ports, view),
+        services.ownerships(),
+        new LockLease(
+            ports,
+            services.ownerships(),
+            site -> view.reachability(site).filter(ReachabilityFact::reachable).isPresent(),
+            services.everythingChanged(),
+            services.deferred()),
+        new FieldManagerLookup(ports),
+        new OperationLog(ports, services.deferred()),
+        services.drbdRequests());
+  }
 }

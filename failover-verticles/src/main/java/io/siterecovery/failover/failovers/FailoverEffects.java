@@ -35,125 +35,121 @@ import java.util.stream.Collectors;
  */
 public final class FailoverEffects {
 
-    private final Ports ports;
-    private final FencePolicies policies;
-    private final TenantView view;
+  private final Ports ports;
+  private final FencePolicies policies;
+  private final TenantView view;
 
-    public FailoverEffects(Ports ports, FencePolicies policies, TenantView view) {
-        this.ports = ports;
-        this.policies = policies;
-        this.view = view;
-    }
+  public FailoverEffects(Ports ports, FencePolicies policies, TenantView view) {
+    this.ports = ports;
+    this.policies = policies;
+    this.view = view;
+  }
 
-    /**
-     * Tests the fence with a dry-run start of a fenced VM, which only the fence denies.
-     *
-     * @return UNTRIED while the policy exists but is not enforced yet
-     */
-    public Future<Fence> tryFence(GroupId group, Site site) {
-        Optional<Member> some = site.members().stream().filter(m -> m.vm().isPresent()).findFirst();
-        if (some.isEmpty()) {
-            return Future.succeededFuture(Fence.REACTIVE);
-        }
-        KubernetesApi cluster = ports.cluster(site.cluster().name());
-        String name = some.get().name();
-        VirtualMachineFact vm = some.get().vm().orElseThrow();
-        return ResponseFacts.evictIfNotFound(
-                        view,
-                        vmKey(cluster, group, name),
-                        cluster.dryRunPatch(
-                                ResourceKind.VIRTUAL_MACHINE,
-                                group.namespace(),
-                                name,
-                                startPatch(vm)))
-                .compose(_ -> fenceIfAdmitted(cluster))
-                .recover(
-                        e ->
-                                isDeniedByFence(e)
-                                        ? Future.succeededFuture(Fence.HOLDS)
-                                        : fenceAfterError(e, cluster));
+  /**
+   * Tests the fence with a dry-run start of a fenced VM, which only the fence denies.
+   *
+   * @return UNTRIED while the policy exists but is not enforced yet
+   */
+  public Future<Fence> tryFence(GroupId group, Site site) {
+    Optional<Member> some = site.members().stream().filter(m -> m.vm().isPresent()).findFirst();
+    if (some.isEmpty()) {
+      return Future.succeededFuture(Fence.REACTIVE);
     }
+    KubernetesApi cluster = ports.cluster(site.cluster().name());
+    String name = some.get().name();
+    VirtualMachineFact vm = some.get().vm().orElseThrow();
+    return ResponseFacts.evictIfNotFound(
+            view,
+            vmKey(cluster, group, name),
+            cluster.dryRunPatch(
+                ResourceKind.VIRTUAL_MACHINE, group.namespace(), name, startPatch(vm)))
+        .compose(_ -> fenceIfAdmitted(cluster))
+        .recover(
+            e ->
+                isDeniedByFence(e)
+                    ? Future.succeededFuture(Fence.HOLDS)
+                    : fenceAfterError(e, cluster));
+  }
 
-    private static FactKey vmKey(KubernetesApi cluster, GroupId group, String name) {
-        return new FactKey(
-                cluster.name(), ResourceKind.VIRTUAL_MACHINE.qualified(), group.namespace(), name);
-    }
+  private static FactKey vmKey(KubernetesApi cluster, GroupId group, String name) {
+    return new FactKey(
+        cluster.name(), ResourceKind.VIRTUAL_MACHINE.qualified(), group.namespace(), name);
+  }
 
-    /**
-     * Reads the end offset of each site's agent topic. The topic name comes from the cluster's
-     * identity. If its API server is unreachable, it comes from earlier agent reports, because
-     * agents may recover before the API server does. Reports from a topic without an end offset are
-     * not accepted as evidence.
-     */
-    public Future<Map<String, Long>> topicEnds(GroupObservation observed) {
-        Map<String, Long> ends = new LinkedHashMap<>();
-        return Future.join(
-                        observed.sites().stream()
-                                .map(site -> topicEnds(site, observed, ends))
-                                .toList())
-                .map(_ -> Map.copyOf(ends));
-    }
+  /**
+   * Reads the end offset of each site's agent topic. The topic name comes from the cluster's
+   * identity. If its API server is unreachable, it comes from earlier agent reports, because agents
+   * may recover before the API server does. Reports from a topic without an end offset are not
+   * accepted as evidence.
+   */
+  public Future<Map<String, Long>> topicEnds(GroupObservation observed) {
+    Map<String, Long> ends = new LinkedHashMap<>();
+    return Future.join(
+            observed.sites().stream().map(site -> topicEnds(site, observed, ends)).toList())
+        .map(_ -> Map.copyOf(ends));
+  }
 
-    /** Asks the source's API server which VMs of the group still run there. */
-    public Future<SourceInspection> inspect(GroupId group, Site site) {
-        Set<String> vms = site.members().stream().map(Member::name).collect(Collectors.toSet());
-        Map<String, String> volumes = new HashMap<>();
-        for (Member member : site.members()) {
-            member.disks().stream()
-                    .map(Disk::pvc)
-                    .flatMap(pvc -> pvc.map(p -> p.volumeName()).stream())
-                    .forEach(volume -> volumes.put(volume, member.name()));
-        }
-        return RunningVms.inspect(
-                ports.cluster(site.cluster().name()), group.namespace(), vms, volumes);
+  /** Asks the source's API server which VMs of the group still run there. */
+  public Future<SourceInspection> inspect(GroupId group, Site site) {
+    Set<String> vms = site.members().stream().map(Member::name).collect(Collectors.toSet());
+    Map<String, String> volumes = new HashMap<>();
+    for (Member member : site.members()) {
+      member.disks().stream()
+          .map(Disk::pvc)
+          .flatMap(pvc -> pvc.map(p -> p.volumeName()).stream())
+          .forEach(volume -> volumes.put(volume, member.name()));
     }
+    return RunningVms.inspect(
+        ports.cluster(site.cluster().name()), group.namespace(), vms, volumes);
+  }
 
-    private static JsonPatch startPatch(VirtualMachineFact vm) {
-        if (vm.runStrategy() == null) {
-            return JsonPatch.create().remove("/spec/running").add("/spec/runStrategy", "Always");
-        }
-        String other = vm.runStrategy().equals("Always") ? "RerunOnFailure" : "Always";
-        return JsonPatch.create().replace("/spec/runStrategy", other);
+  private static JsonPatch startPatch(VirtualMachineFact vm) {
+    if (vm.runStrategy() == null) {
+      return JsonPatch.create().remove("/spec/running").add("/spec/runStrategy", "Always");
     }
+    String other = vm.runStrategy().equals("Always") ? "RerunOnFailure" : "Always";
+    return JsonPatch.create().replace("/spec/runStrategy", other);
+  }
 
-    private Future<Fence> fenceIfAdmitted(KubernetesApi cluster) {
-        return policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.REACTIVE);
-    }
+  private Future<Fence> fenceIfAdmitted(KubernetesApi cluster) {
+    return policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.REACTIVE);
+  }
 
-    private Future<Fence> fenceAfterError(Throwable e, KubernetesApi cluster) {
-        boolean responded =
-                e instanceof KubernetesFailure f
-                        && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID);
-        return responded ? fenceIfAdmitted(cluster) : Future.failedFuture(e);
-    }
+  private Future<Fence> fenceAfterError(Throwable e, KubernetesApi cluster) {
+    boolean responded =
+        e instanceof KubernetesFailure f
+            && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID);
+    return responded ? fenceIfAdmitted(cluster) : Future.failedFuture(e);
+  }
 
-    private static boolean isDeniedByFence(Throwable e) {
-        return e instanceof KubernetesFailure f
-                && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID)
-                && f.message().contains("fenced by Site Recovery");
-    }
+  private static boolean isDeniedByFence(Throwable e) {
+    return e instanceof KubernetesFailure f
+        && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID)
+        && f.message().contains("fenced by Site Recovery");
+  }
 
-    private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {
-        Set<String> siteIds =
-                observed.replication().reports().stream()
-                        .filter(report -> report.cluster().equals(site.cluster()))
-                        .map(NodeReport::siteId)
-                        .collect(Collectors.toSet());
-        if (!site.reachable() && !siteIds.isEmpty()) {
-            return Future.join(
-                    siteIds.stream().map(id -> topicEnd(id, ends).otherwiseEmpty()).toList());
-        }
-        Future<Void> named =
-                ports.cluster(site.cluster().name())
-                        .identify()
-                        .compose(identity -> topicEnd(identity.siteId(), ends));
-        return site.reachable() ? named : named.otherwiseEmpty();
+  private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {
+    Set<String> siteIds =
+        observed.replication().reports().stream()
+            .filter(report -> report.cluster().equals(site.cluster()))
+            .map(NodeReport::siteId)
+            .collect(Collectors.toSet());
+    if (!site.reachable() && !siteIds.isEmpty()) {
+      return Future.join(siteIds.stream().map(id -> topicEnd(id, ends).otherwiseEmpty()).toList());
     }
+    Future<Void> named =
+        ports
+            .cluster(site.cluster().name())
+            .identify()
+            .compose(identity -> topicEnd(identity.siteId(), ends));
+    return site.reachable() ? named : named.otherwiseEmpty();
+  }
 
-    private Future<Void> topicEnd(String siteId, Map<String, Long> ends) {
-        return ports.writer()
-                .endOffset(Topics.siteDrbd(siteId))
-                .onSuccess(end -> ends.put(siteId, end))
-                .mapEmpty();
-    }
+  private Future<Void> topicEnd(String siteId, Map<String, Long> ends) {
+    return ports
+        .writer()
+        .endOffset(Topics.siteDrbd(siteId))
+        .onSuccess(end -> ends.put(siteId, end))
+        .mapEmpty();
+  }
 }

@@ -10,28 +10,28 @@ import java.util.function.Predicate;
  */
 final class FailoverMemories {
 
-    private record Entry(String uid, FailoverMemory memory) {}
+  private record Entry(String uid, FailoverMemory memory) {}
 
-    private final Map<String, Entry> byName = new HashMap<>();
+  private final Map<String, Entry> byName = new HashMap<>();
 
-    FailoverMemory of(String name, String uid) {
-        Entry entry = byName.get(name);
-        if (entry == null || !entry.uid().equals(uid)) {
-            entry = new Entry(uid, new FailoverMemory());
-            byName.put(name, entry);
-        }
-        return entry.memory();
+  FailoverMemory of(String name, String uid) {
+    Entry entry = byName.get(name);
+    if (entry == null || !entry.uid().equals(uid)) {
+      entry = new Entry(uid, new FailoverMemory());
+      byName.put(name, entry);
     }
+    return entry.memory();
+  }
 
-    void forget(String name) {
-        byName.remove(name);
-    }
+  void forget(String name) {
+    byName.remove(name);
+  }
 
-    void retain(Predicate<String> exists) {
-        byName.keySet().removeIf(exists.negate());
-    }
+  void retain(Predicate<String> exists) {
+    byName.keySet().removeIf(exists.negate());
+  }
 
-    int size() {
-        return byName.size();
-    }
+  int size() {
+    return byName.size();
+  }
 }

@@ -37,145 +37,135 @@ import java.util.function.Predicate;
  */
 public final class NodeTaints {
 
-    private final Ports ports;
-    private final TenantView view;
+  private final Ports ports;
+  private final TenantView view;
 
-    public NodeTaints(Ports ports, TenantView view) {
-        this.ports = ports;
-        this.view = view;
+  public NodeTaints(Ports ports, TenantView view) {
+    this.ports = ports;
+    this.view = view;
+  }
+
+  /**
+   * The facts of this deployment about its own groups.
+   *
+   * @param movingThere groups that are failing over to the site
+   * @param carried whether the nodes have disks of a group
+   * @param memberOf the group of a VM, by its namespace and name
+   */
+  public record Own(
+      Set<GroupId> movingThere,
+      Predicate<GroupId> carried,
+      BiFunction<String, String, Optional<GroupId>> memberOf) {}
+
+  /** Other groups that have VMs on these nodes, or are failing over to them. */
+  public Future<AffectedGroups> affectedGroups(
+      GroupId group, ClusterId site, Set<String> nodes, Own own) {
+    KubernetesApi cluster = ports.cluster(site.name());
+    Future<List<GenericKubernetesResource>> vms =
+        cluster.list(ResourceKind.VIRTUAL_MACHINE, null, (String) null);
+    Future<List<GenericKubernetesResource>> instances =
+        cluster.list(ResourceKind.VIRTUAL_MACHINE_INSTANCE, null, (String) null);
+    return Future.all(vms, instances)
+        .map(
+            _ ->
+                TaintSafety.affectedGroups(
+                    ports.tenant().name(),
+                    group,
+                    nodes,
+                    joined(vms.result(), instances.result(), own),
+                    own.movingThere(),
+                    own.carried()));
+  }
+
+  /** A node as it was read, with the keys of its taints in the order of the list. */
+  public record ObservedNode(String name, String resourceVersion, List<String> keys) {
+
+    public boolean has(NodeTaint taint) {
+      return taint.node().equals(name) && keys.contains(taint.key());
     }
+  }
 
-    /**
-     * The facts of this deployment about its own groups.
-     *
-     * @param movingThere groups that are failing over to the site
-     * @param carried whether the nodes have disks of a group
-     * @param memberOf the group of a VM, by its namespace and name
-     */
-    public record Own(
-            Set<GroupId> movingThere,
-            Predicate<GroupId> carried,
-            BiFunction<String, String, Optional<GroupId>> memberOf) {}
+  /** Reads a node and updates the view, which may still show taints that are gone. */
+  public Future<Optional<ObservedNode>> read(ClusterId site, String node, Set<String> drbd) {
+    return ports
+        .cluster(site.name())
+        .get(ResourceKind.NODE, "", node)
+        .map(
+            found -> {
+              Optional<ObservedNode> observed = found.map(NodeTaints::observe);
+              Set<String> there = Set.copyOf(observed.map(ObservedNode::keys).orElse(List.of()));
+              removeFromView(
+                  site,
+                  node,
+                  Set.copyOf(drbd.stream().filter(key -> !there.contains(key)).toList()));
+              return observed;
+            });
+  }
 
-    /** Other groups that have VMs on these nodes, or are failing over to them. */
-    public Future<AffectedGroups> affectedGroups(
-            GroupId group, ClusterId site, Set<String> nodes, Own own) {
-        KubernetesApi cluster = ports.cluster(site.name());
-        Future<List<GenericKubernetesResource>> vms =
-                cluster.list(ResourceKind.VIRTUAL_MACHINE, null, (String) null);
-        Future<List<GenericKubernetesResource>> instances =
-                cluster.list(ResourceKind.VIRTUAL_MACHINE_INSTANCE, null, (String) null);
-        return Future.all(vms, instances)
-                .map(
-                        _ ->
-                                TaintSafety.affectedGroups(
-                                        ports.tenant().name(),
-                                        group,
-                                        nodes,
-                                        joined(vms.result(), instances.result(), own),
-                                        own.movingThere(),
-                                        own.carried()));
+  /** Removes these taints and no others, if the node has not changed since it was read. */
+  public Future<Void> remove(ClusterId site, ObservedNode node, Set<String> keys) {
+    JsonPatch patch = JsonPatch.create().testVersion(node.resourceVersion());
+    for (int i = node.keys().size() - 1; i >= 0; i--) {
+      if (keys.contains(node.keys().get(i))) {
+        String path = "/spec/taints/" + i;
+        patch.test(path + "/key", node.keys().get(i)).remove(path);
+      }
     }
+    return ports
+        .cluster(site.name())
+        .patch(ResourceKind.NODE, "", node.name(), patch)
+        .onSuccess(_ -> removeFromView(site, node.name(), keys))
+        .mapEmpty();
+  }
 
-    /** A node as it was read, with the keys of its taints in the order of the list. */
-    public record ObservedNode(String name, String resourceVersion, List<String> keys) {
+  private void removeFromView(ClusterId site, String node, Set<String> keys) {
+    view.get(NodeFact.class, site.name(), ResourceKind.NODE, "", node)
+        .ifPresent(
+            fact ->
+                view.apply(
+                    new FactKey(site.name(), ResourceKind.NODE.qualified(), "", node),
+                    fact.without(keys)));
+  }
 
-        public boolean has(NodeTaint taint) {
-            return taint.node().equals(name) && keys.contains(taint.key());
-        }
+  private static ObservedNode observe(GenericKubernetesResource node) {
+    List<String> keys = new ArrayList<>();
+    tree(node).at("/spec/taints").forEach(taint -> keys.add(taint.path("key").asText()));
+    return new ObservedNode(
+        node.getMetadata().getName(), node.getMetadata().getResourceVersion(), keys);
+  }
+
+  private static List<Instance> joined(
+      List<GenericKubernetesResource> vms, List<GenericKubernetesResource> instances, Own own) {
+    Map<String, FencingToken> claims = new HashMap<>();
+    for (GenericKubernetesResource vm : vms) {
+      Map<String, String> annotations = vm.getMetadata().getAnnotations();
+      Optional.ofNullable(annotations == null ? null : annotations.get(ApiGroups.CLAIM))
+          .flatMap(FencingToken::parse)
+          .ifPresent(claim -> claims.put(key(vm), claim));
     }
-
-    /** Reads a node and updates the view, which may still show taints that are gone. */
-    public Future<Optional<ObservedNode>> read(ClusterId site, String node, Set<String> drbd) {
-        return ports.cluster(site.name())
-                .get(ResourceKind.NODE, "", node)
-                .map(
-                        found -> {
-                            Optional<ObservedNode> observed = found.map(NodeTaints::observe);
-                            Set<String> there =
-                                    Set.copyOf(observed.map(ObservedNode::keys).orElse(List.of()));
-                            removeFromView(
-                                    site,
-                                    node,
-                                    Set.copyOf(
-                                            drbd.stream()
-                                                    .filter(key -> !there.contains(key))
-                                                    .toList()));
-                            return observed;
-                        });
+    List<Instance> joined = new ArrayList<>();
+    for (GenericKubernetesResource instance : instances) {
+      JsonNode status = tree(instance).path("status");
+      String phase = status.path("phase").asText("");
+      if (phase.equals("Succeeded") || phase.equals("Failed")) {
+        continue;
+      }
+      String node = status.path("nodeName").asText("");
+      joined.add(
+          new Instance(
+              node.isEmpty() ? Optional.empty() : Optional.of(node),
+              Optional.ofNullable(claims.get(key(instance))),
+              own.memberOf()
+                  .apply(instance.getMetadata().getNamespace(), instance.getMetadata().getName())));
     }
+    return joined;
+  }
 
-    /** Removes these taints and no others, if the node has not changed since it was read. */
-    public Future<Void> remove(ClusterId site, ObservedNode node, Set<String> keys) {
-        JsonPatch patch = JsonPatch.create().testVersion(node.resourceVersion());
-        for (int i = node.keys().size() - 1; i >= 0; i--) {
-            if (keys.contains(node.keys().get(i))) {
-                String path = "/spec/taints/" + i;
-                patch.test(path + "/key", node.keys().get(i)).remove(path);
-            }
-        }
-        return ports.cluster(site.name())
-                .patch(ResourceKind.NODE, "", node.name(), patch)
-                .onSuccess(_ -> removeFromView(site, node.name(), keys))
-                .mapEmpty();
-    }
+  private static String key(GenericKubernetesResource object) {
+    return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
+  }
 
-    private void removeFromView(ClusterId site, String node, Set<String> keys) {
-        view.get(NodeFact.class, site.name(), ResourceKind.NODE, "", node)
-                .ifPresent(
-                        fact ->
-                                view.apply(
-                                        new FactKey(
-                                                site.name(),
-                                                ResourceKind.NODE.qualified(),
-                                                "",
-                                                node),
-                                        fact.without(keys)));
-    }
-
-    private static ObservedNode observe(GenericKubernetesResource node) {
-        List<String> keys = new ArrayList<>();
-        tree(node).at("/spec/taints").forEach(taint -> keys.add(taint.path("key").asText()));
-        return new ObservedNode(
-                node.getMetadata().getName(), node.getMetadata().getResourceVersion(), keys);
-    }
-
-    private static List<Instance> joined(
-            List<GenericKubernetesResource> vms,
-            List<GenericKubernetesResource> instances,
-            Own own) {
-        Map<String, FencingToken> claims = new HashMap<>();
-        for (GenericKubernetesResource vm : vms) {
-            Map<String, String> annotations = vm.getMetadata().getAnnotations();
-            Optional.ofNullable(annotations == null ? null : annotations.get(ApiGroups.CLAIM))
-                    .flatMap(FencingToken::parse)
-                    .ifPresent(claim -> claims.put(key(vm), claim));
-        }
-        List<Instance> joined = new ArrayList<>();
-        for (GenericKubernetesResource instance : instances) {
-            JsonNode status = tree(instance).path("status");
-            String phase = status.path("phase").asText("");
-            if (phase.equals("Succeeded") || phase.equals("Failed")) {
-                continue;
-            }
-            String node = status.path("nodeName").asText("");
-            joined.add(
-                    new Instance(
-                            node.isEmpty() ? Optional.empty() : Optional.of(node),
-                            Optional.ofNullable(claims.get(key(instance))),
-                            own.memberOf()
-                                    .apply(
-                                            instance.getMetadata().getNamespace(),
-                                            instance.getMetadata().getName())));
-        }
-        return joined;
-    }
-
-    private static String key(GenericKubernetesResource object) {
-        return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
-    }
-
-    private static JsonNode tree(GenericKubernetesResource object) {
-        return ResourceJson.mapper().valueToTree(object);
-    }
+  private static JsonNode tree(GenericKubernetesResource object) {
+    return ResourceJson.mapper().valueToTree(object);
+  }
 }

@@ -25,104 +25,100 @@ import java.util.Optional;
 /** Runs the preflight checks for Failovers that have not started. */
 final class PreflightRunner {
 
-    private final Decisions decisions;
-    private final FailoverObserver observer;
-    private final GroupViews views;
-    private final TenantView view;
-    private final String deployment;
-    private final TaintRemoval taintRemoval;
-    private final TargetUsage usage;
-    private final TenantRuntime runtime;
+  private final Decisions decisions;
+  private final FailoverObserver observer;
+  private final GroupViews views;
+  private final TenantView view;
+  private final String deployment;
+  private final TaintRemoval taintRemoval;
+  private final TargetUsage usage;
+  private final TenantRuntime runtime;
 
-    PreflightRunner(
-            DeploymentServices services, FailoverObserver observer, TaintRemoval taintRemoval) {
-        this.decisions = services.decisions();
-        this.observer = observer;
-        this.views = services.views();
-        this.view = services.view();
-        this.deployment = services.tenant().name();
-        this.taintRemoval = taintRemoval;
-        this.usage = new TargetUsage(services);
-        this.runtime = services.runtime();
-    }
+  PreflightRunner(
+      DeploymentServices services, FailoverObserver observer, TaintRemoval taintRemoval) {
+    this.decisions = services.decisions();
+    this.observer = observer;
+    this.views = services.views();
+    this.view = services.view();
+    this.deployment = services.tenant().name();
+    this.taintRemoval = taintRemoval;
+    this.usage = new TargetUsage(services);
+    this.runtime = services.runtime();
+  }
 
-    FailoverState evaluate(Pending pending, Stored stored, Preflight.Observed observed) {
-        return closedEarly(stored, observed)
-                .orElseGet(
-                        () ->
-                                OutageRefusals.explain(
-                                        pending,
-                                        evaluateNew(pending, stored, observed),
-                                        stored.request(),
-                                        observed,
-                                        deployment));
-    }
+  FailoverState evaluate(Pending pending, Stored stored, Preflight.Observed observed) {
+    return closedEarly(stored, observed)
+        .orElseGet(
+            () ->
+                OutageRefusals.explain(
+                    pending,
+                    evaluateNew(pending, stored, observed),
+                    stored.request(),
+                    observed,
+                    deployment));
+  }
 
-    private Optional<FailoverState> closedEarly(Stored stored, Preflight.Observed observed) {
-        return observer.lockedBy(stored.request())
-                .flatMap(
-                        group ->
-                                views.ownership(group)
-                                        .flatMap(
-                                                o ->
-                                                        Preflight.closedEarly(
-                                                                stored.request(),
-                                                                observed,
-                                                                group,
-                                                                o.ownership())));
-    }
+  private Optional<FailoverState> closedEarly(Stored stored, Preflight.Observed observed) {
+    return observer
+        .lockedBy(stored.request())
+        .flatMap(
+            group ->
+                views
+                    .ownership(group)
+                    .flatMap(
+                        o ->
+                            Preflight.closedEarly(
+                                stored.request(), observed, group, o.ownership())));
+  }
 
-    /**
-     * Evaluates a request. API servers are queried last, and only if all other checks pass: for
-     * what is in use at the target of a planned failover, and for the groups on tainted nodes.
-     */
-    private FailoverState evaluateNew(Pending pending, Stored stored, Preflight.Observed observed) {
-        FailoverRequest request =
-                isTooLate(stored) ? stored.request().asCancelled() : stored.request();
-        Preflight.Observed current = observed;
-        FailoverState next = ifNoGroupIsAffected(pending, request, current);
-        Optional<AcceptedFailover> stopping =
-                FailoverStore.planOf(next)
-                        .filter(accepted -> !accepted.isEmergency() && !accepted.isRetry());
-        if (stopping.isPresent()) {
-            Usage read = usage.read(stopping.get(), stored.fact());
-            current = observer.preflight(stored, runtime.now(), read);
-            next = ifNoGroupIsAffected(pending, request, current);
-        }
-        Optional<AcceptedFailover> accepted = FailoverStore.planOf(next);
-        return accepted.isEmpty() || current.taints().isEmpty()
-                ? next
-                : decisions.preflight(
-                        pending,
-                        request,
-                        current.withTaintCheck(
-                                taintRemoval.findAffectedGroups(
-                                        accepted.get().group(),
-                                        accepted.get().target(),
-                                        current.taints().blocking())));
+  /**
+   * Evaluates a request. API servers are queried last, and only if all other checks pass: for what
+   * is in use at the target of a planned failover, and for the groups on tainted nodes.
+   */
+  private FailoverState evaluateNew(Pending pending, Stored stored, Preflight.Observed observed) {
+    FailoverRequest request = isTooLate(stored) ? stored.request().asCancelled() : stored.request();
+    Preflight.Observed current = observed;
+    FailoverState next = ifNoGroupIsAffected(pending, request, current);
+    Optional<AcceptedFailover> stopping =
+        FailoverStore.planOf(next)
+            .filter(accepted -> !accepted.isEmergency() && !accepted.isRetry());
+    if (stopping.isPresent()) {
+      Usage read = usage.read(stopping.get(), stored.fact());
+      current = observer.preflight(stored, runtime.now(), read);
+      next = ifNoGroupIsAffected(pending, request, current);
     }
+    Optional<AcceptedFailover> accepted = FailoverStore.planOf(next);
+    return accepted.isEmpty() || current.taints().isEmpty()
+        ? next
+        : decisions.preflight(
+            pending,
+            request,
+            current.withTaintCheck(
+                taintRemoval.findAffectedGroups(
+                    accepted.get().group(), accepted.get().target(), current.taints().blocking())));
+  }
 
-    private FailoverState ifNoGroupIsAffected(
-            Pending pending, FailoverRequest request, Preflight.Observed observed) {
-        Optional<Check> unaffected = Optional.of(new Check(observed.now(), AffectedGroups.NONE));
-        return decisions.preflight(
-                pending,
-                request,
-                observed.taints().isEmpty() ? observed : observed.withTaintCheck(unaffected));
-    }
+  private FailoverState ifNoGroupIsAffected(
+      Pending pending, FailoverRequest request, Preflight.Observed observed) {
+    Optional<Check> unaffected = Optional.of(new Check(observed.now(), AffectedGroups.NONE));
+    return decisions.preflight(
+        pending,
+        request,
+        observed.taints().isEmpty() ? observed : observed.withTaintCheck(unaffected));
+  }
 
-    private boolean isTooLate(Stored stored) {
-        String[] request =
-                stored.fact().meta().annotations().getOrDefault(ApiGroups.ORIGIN, "").split("/", 3);
-        return request.length == 3
-                && !stored.request().restored()
-                && RequestPolicy.isTooLate(
-                        stored.fact(),
-                        view.get(
-                                CustomResourceFact.class,
-                                request[0],
-                                ResourceKind.FAILOVER,
-                                request[1],
-                                request[2]));
-    }
+  private boolean isTooLate(Stored stored) {
+    String[] request =
+        stored.fact().meta().annotations().getOrDefault(ApiGroups.ORIGIN, "").split("/", 3);
+    return request.length == 3
+        && !stored.request().restored()
+        && RequestPolicy.isTooLate(
+            stored.fact(),
+            view.get(
+                CustomResourceFact.class,
+                request[0],
+                ResourceKind.FAILOVER,
+                request[1],
+                request[2]));
+  }
 }

@@ -34,141 +34,136 @@ import org.jspecify.annotations.Nullable;
 /** Reports the progress of a failover within its step. */
 record ProgressReports(FailoverObserver observer, String tenant) {
 
-    Progress waiting(Stored stored, Preflight.Observed observed) {
-        return Progress.waiting(BlockingReason.of(stored.request(), observed))
-                .discarding(discarded(stored.request(), observed));
-    }
+  Progress waiting(Stored stored, Preflight.Observed observed) {
+    return Progress.waiting(BlockingReason.of(stored.request(), observed))
+        .discarding(discarded(stored.request(), observed));
+  }
 
-    /** It is recorded before the repair starts, because DRBD forgets the amount. */
-    private @Nullable Long discarded(FailoverRequest request, Preflight.Observed observed) {
-        FailoverSpec.Reprotect repair = request.spec().reprotect();
-        return repair != null
-                        && repair.discard() != null
-                        && observed.subject() instanceof Preflight.Subject.Known known
-                ? new DivergedVms(observer.group(known.group(), observed.now())).totalBytes()
-                : null;
-    }
+  /** It is recorded before the repair starts, because DRBD forgets the amount. */
+  private @Nullable Long discarded(FailoverRequest request, Preflight.Observed observed) {
+    FailoverSpec.Reprotect repair = request.spec().reprotect();
+    return repair != null
+            && repair.discard() != null
+            && observed.subject() instanceof Preflight.Subject.Known known
+        ? new DivergedVms(observer.group(known.group(), observed.now())).totalBytes()
+        : null;
+  }
 
-    /** The progress of a running failover. */
-    Progress of(
-            Stored stored,
-            Active state,
-            FailoverState next,
-            GroupObservation group,
-            Observation observed,
-            FailoverMemory memory) {
-        Operation operation = stored.status().operation();
-        Instant since = operation == null ? null : operation.stepSince();
-        boolean stays = next.equals(state);
-        return new Progress(
-                VmProgress.of(
-                        state,
-                        since == null ? observed.now() : since,
-                        next,
-                        observed,
-                        stored.status().virtualMachines()),
-                group.ownership()
-                        .flatMap(o -> o.ownership().closedBy(state.accepted().uid()))
-                        .orElse(null),
-                fenceReason(memory.fence),
-                stays ? null : loss(state, next, group),
-                stays ? blocking(state, observed) : "",
-                memory.forcingClient,
-                null,
-                null,
-                stays ? BlockingReason.commands(state, observed) : List.of(),
-                null);
-    }
+  /** The progress of a running failover. */
+  Progress of(
+      Stored stored,
+      Active state,
+      FailoverState next,
+      GroupObservation group,
+      Observation observed,
+      FailoverMemory memory) {
+    Operation operation = stored.status().operation();
+    Instant since = operation == null ? null : operation.stepSince();
+    boolean stays = next.equals(state);
+    return new Progress(
+        VmProgress.of(
+            state,
+            since == null ? observed.now() : since,
+            next,
+            observed,
+            stored.status().virtualMachines()),
+        group.ownership().flatMap(o -> o.ownership().closedBy(state.accepted().uid())).orElse(null),
+        fenceReason(memory.fence),
+        stays ? null : loss(state, next, group),
+        stays ? blocking(state, observed) : "",
+        memory.forcingClient,
+        null,
+        null,
+        stays ? BlockingReason.commands(state, observed) : List.of(),
+        null);
+  }
 
-    private String blocking(Active state, Observation observed) {
-        if (observer.isOverloaded(observed.now())) {
-            return BlockingReason.BEHIND;
-        }
-        return observer.staleBecause(observed.now())
-                .map(BlockingReason::of)
-                .orElseGet(() -> BlockingReason.of(state, observed, tenant));
+  private String blocking(Active state, Observation observed) {
+    if (observer.isOverloaded(observed.now())) {
+      return BlockingReason.BEHIND;
     }
+    return observer
+        .staleBecause(observed.now())
+        .map(BlockingReason::of)
+        .orElseGet(() -> BlockingReason.of(state, observed, tenant));
+  }
 
-    /** The expected result of a dry run, also of one that is refused. */
-    Progress dryRun(FailoverRequest request, Preflight.Observed observed, FailoverState result) {
-        if (request.isReprotect()
-                || !(observed.subject() instanceof Preflight.Subject.Known known)) {
-            return Progress.NONE;
-        }
-        GroupObservation group = observer.group(known.group(), observed.now());
-        return DryRunForecast.of(request, observed, result, group)
-                .map(
-                        forecast ->
-                                Progress.forecast(
-                                        forecast.members(),
-                                        forecast.widestPlan()
-                                                .filter(accepted -> !accepted.isRetry())
-                                                .map(accepted -> estimatedLoss(accepted, group)),
-                                        forecast.estimate()))
-                .orElse(Progress.NONE);
+  /** The expected result of a dry run, also of one that is refused. */
+  Progress dryRun(FailoverRequest request, Preflight.Observed observed, FailoverState result) {
+    if (request.isReprotect() || !(observed.subject() instanceof Preflight.Subject.Known known)) {
+      return Progress.NONE;
     }
+    GroupObservation group = observer.group(known.group(), observed.now());
+    return DryRunForecast.of(request, observed, result, group)
+        .map(
+            forecast ->
+                Progress.forecast(
+                    forecast.members(),
+                    forecast
+                        .widestPlan()
+                        .filter(accepted -> !accepted.isRetry())
+                        .map(accepted -> estimatedLoss(accepted, group)),
+                    forecast.estimate()))
+        .orElse(Progress.NONE);
+  }
 
-    /**
-     * Uses the rule that verification would apply; {@code force: true} alone does not determine it.
-     */
-    private static LossEstimate estimatedLoss(AcceptedFailover accepted, GroupObservation group) {
-        Replication moved = moved(accepted, group);
-        Situation situation =
-                new Situation(
-                        moved,
-                        accepted.source(),
-                        accepted.target(),
-                        Optional.empty(),
-                        FailoverObserver.side(accepted.source(), group).reachable(),
-                        Optional.empty(),
-                        accepted.isConfirmed(),
-                        group.now());
-        Rule rule = accepted.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
-        return LossEstimate.of(rule, moved, accepted.source(), accepted.target(), group.now());
-    }
+  /**
+   * Uses the rule that verification would apply; {@code force: true} alone does not determine it.
+   */
+  private static LossEstimate estimatedLoss(AcceptedFailover accepted, GroupObservation group) {
+    Replication moved = moved(accepted, group);
+    Situation situation =
+        new Situation(
+            moved,
+            accepted.source(),
+            accepted.target(),
+            Optional.empty(),
+            FailoverObserver.side(accepted.source(), group).reachable(),
+            Optional.empty(),
+            accepted.isConfirmed(),
+            group.now());
+    Rule rule = accepted.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
+    return LossEstimate.of(rule, moved, accepted.source(), accepted.target(), group.now());
+  }
 
-    /**
-     * The estimated data loss. It is computed before ownership is transferred: afterwards,
-     * returning replicas overwrite the source's unreplicated data, and its size would be unknown.
-     */
-    private static @Nullable LossEstimate loss(
-            Active state, FailoverState next, GroupObservation group) {
-        boolean moving =
-                group.ownership()
-                        .filter(o -> o.ownership().owner() instanceof Owner.Moving)
-                        .isPresent();
-        // Rule P loses no data, so the estimate is also valid after the transfer.
-        if (!(next instanceof Granting(var accepted, _, var by, _, _)
-                && (moving || accepted.isRecall() || by == Rule.P))) {
-            return null;
-        }
-        Replication moved = moved(accepted, group);
-        return by != Rule.P && hasRunDrbdCommands(state, moved)
-                ? LossEstimate.afterPromotion(
-                        by, moved, accepted.source(), accepted.target(), group.now())
-                : LossEstimate.of(by, moved, accepted.source(), accepted.target(), group.now());
+  /**
+   * The estimated data loss. It is computed before ownership is transferred: afterwards, returning
+   * replicas overwrite the source's unreplicated data, and its size would be unknown.
+   */
+  private static @Nullable LossEstimate loss(
+      Active state, FailoverState next, GroupObservation group) {
+    boolean moving =
+        group.ownership().filter(o -> o.ownership().owner() instanceof Owner.Moving).isPresent();
+    // Rule P loses no data, so the estimate is also valid after the transfer.
+    if (!(next instanceof Granting(var accepted, _, var by, _, _)
+        && (moving || accepted.isRecall() || by == Rule.P))) {
+      return null;
     }
+    Replication moved = moved(accepted, group);
+    return by != Rule.P && hasRunDrbdCommands(state, moved)
+        ? LossEstimate.afterPromotion(by, moved, accepted.source(), accepted.target(), group.now())
+        : LossEstimate.of(by, moved, accepted.source(), accepted.target(), group.now());
+  }
 
-    /** The id of an action begins with the uid of its Failover. */
-    private static boolean hasRunDrbdCommands(Active state, Replication moved) {
-        return state instanceof AwaitingOperator
-                || moved.reports().stream()
-                        .filter(report -> report.cluster().equals(state.accepted().target()))
-                        .flatMap(report -> Stream.ofNullable(report.state().lastAction()))
-                        .anyMatch(action -> action.id().startsWith(state.accepted().uid()));
-    }
+  /** The id of an action begins with the uid of its Failover. */
+  private static boolean hasRunDrbdCommands(Active state, Replication moved) {
+    return state instanceof AwaitingOperator
+        || moved.reports().stream()
+            .filter(report -> report.cluster().equals(state.accepted().target()))
+            .flatMap(report -> Stream.ofNullable(report.state().lastAction()))
+            .anyMatch(action -> action.id().startsWith(state.accepted().uid()));
+  }
 
-    private static Replication moved(AcceptedFailover accepted, GroupObservation group) {
-        Replication moved =
-                group.replication().without(NotRecovered.names(accepted.notRecovered()));
-        return accepted.isRecall() ? moved.of(accepted.recalled()) : moved;
-    }
+  private static Replication moved(AcceptedFailover accepted, GroupObservation group) {
+    Replication moved = group.replication().without(NotRecovered.names(accepted.notRecovered()));
+    return accepted.isRecall() ? moved.of(accepted.recalled()) : moved;
+  }
 
-    private static @Nullable String fenceReason(Fence fence) {
-        return switch (fence) {
-            case UNTRIED -> null;
-            case HOLDS -> "Admission";
-            case REACTIVE -> "Reactive";
-        };
-    }
+  private static @Nullable String fenceReason(Fence fence) {
+    return switch (fence) {
+      case UNTRIED -> null;
+      case HOLDS -> "Admission";
+      case REACTIVE -> "Reactive";
+    };
+  }
 }

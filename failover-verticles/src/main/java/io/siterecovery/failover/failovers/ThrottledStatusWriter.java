@@ -18,47 +18,47 @@ import java.util.function.Supplier;
  */
 final class ThrottledStatusWriter {
 
-    private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
-    private Instant written = Instant.EPOCH;
-    private Future<Void> inFlight = Future.succeededFuture();
+  private Instant written = Instant.EPOCH;
+  private Future<Void> inFlight = Future.succeededFuture();
 
-    /** Records a status write that was made elsewhere. */
-    void writtenAt(Instant now) {
-        written = now;
+  /** Records a status write that was made elsewhere. */
+  void writtenAt(Instant now) {
+    written = now;
+  }
+
+  void write(
+      FailoverStore store,
+      Stored stored,
+      FailoverState same,
+      Supplier<Progress> progress,
+      Instant now) {
+    if (nextWriteAfter(now).isPresent() || !inFlight.isComplete()) {
+      return;
     }
-
-    void write(
-            FailoverStore store,
-            Stored stored,
-            FailoverState same,
-            Supplier<Progress> progress,
-            Instant now) {
-        if (nextWriteAfter(now).isPresent() || !inFlight.isComplete()) {
-            return;
-        }
-        Progress observed = progress.get();
-        if (store.wouldChange(stored, same, observed)) {
-            written = now;
-            // A failed write is superseded by the next one.
-            inFlight = store.store(stored, same, observed, now).otherwiseEmpty();
-        }
+    Progress observed = progress.get();
+    if (store.wouldChange(stored, same, observed)) {
+      written = now;
+      // A failed write is superseded by the next one.
+      inFlight = store.store(stored, same, observed, now).otherwiseEmpty();
     }
+  }
 
-    /** When the next write is allowed; empty if it is allowed now. */
-    Optional<Instant> nextWriteAfter(Instant now) {
-        return Optional.of(written.plus(MIN_INTERVAL)).filter(at -> at.isAfter(now));
-    }
+  /** When the next write is allowed; empty if it is allowed now. */
+  Optional<Instant> nextWriteAfter(Instant now) {
+    return Optional.of(written.plus(MIN_INTERVAL)).filter(at -> at.isAfter(now));
+  }
 
-    /**
-     * Waits for an in-flight write. Returns true if there was one, which makes the caller's copy of
-     * the object stale.
-     */
-    boolean awaitInFlight() {
-        if (inFlight.isComplete()) {
-            return false;
-        }
-        await(inFlight);
-        return true;
+  /**
+   * Waits for an in-flight write. Returns true if there was one, which makes the caller's copy of
+   * the object stale.
+   */
+  boolean awaitInFlight() {
+    if (inFlight.isComplete()) {
+      return false;
     }
+    await(inFlight);
+    return true;
+  }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
  */
 record GroupAt(GroupId group, Optional<ClusterId> site) {
 
-    @Override
-    public String toString() {
-        return group + site.map(cluster -> " on " + cluster).orElse("");
-    }
+  @Override
+  public String toString() {
+    return group + site.map(cluster -> " on " + cluster).orElse("");
+  }
 }

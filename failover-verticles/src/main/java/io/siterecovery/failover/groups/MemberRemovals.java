@@ -39,162 +39,154 @@ import org.slf4j.LoggerFactory;
 /** Releases VMs that were removed from a group, and groups whose ProtectionGroup was deleted. */
 public final class MemberRemovals implements Capability {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemberRemovals.class);
-    private static final Duration BETWEEN_STEPS = Duration.ofMillis(300);
+  private static final Logger LOG = LoggerFactory.getLogger(MemberRemovals.class);
+  private static final Duration BETWEEN_STEPS = Duration.ofMillis(300);
 
-    private final TenantRuntime runtime;
-    private final GroupViews views;
-    private final MemberRemovalEffects effects;
-    private final PowerEvents events;
-    private final OwnershipStore ownerships;
-    private final Predicate<GroupId> isSyncing;
-    private final ReconcileQueue<GroupId> queue;
-    private final Map<GroupId, Instant> goneSince = new HashMap<>();
-    private final Map<GroupId, Instant> lastRemoval = new HashMap<>();
+  private final TenantRuntime runtime;
+  private final GroupViews views;
+  private final MemberRemovalEffects effects;
+  private final PowerEvents events;
+  private final OwnershipStore ownerships;
+  private final Predicate<GroupId> isSyncing;
+  private final ReconcileQueue<GroupId> queue;
+  private final Map<GroupId, Instant> goneSince = new HashMap<>();
+  private final Map<GroupId, Instant> lastRemoval = new HashMap<>();
 
-    /**
-     * Groups with a removal in progress, and the VMs still to release. Tracked here because changes
-     * to these VMs no longer map to the group.
-     */
-    private final Map<GroupId, Set<String>> unfinished = new HashMap<>();
+  /**
+   * Groups with a removal in progress, and the VMs still to release. Tracked here because changes
+   * to these VMs no longer map to the group.
+   */
+  private final Map<GroupId, Set<String>> unfinished = new HashMap<>();
 
-    public MemberRemovals(DeploymentServices services, Predicate<GroupId> isSyncing) {
-        this.isSyncing = isSyncing;
-        this.runtime = services.runtime();
-        this.views = services.views();
-        this.effects =
-                new MemberRemovalEffects(
-                        services.ports(),
-                        services.view(),
-                        services.ownerships(),
-                        services.fences());
-        this.events = new PowerEvents(services.ports(), services.deferred());
-        this.ownerships = services.ownerships();
-        this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
+  public MemberRemovals(DeploymentServices services, Predicate<GroupId> isSyncing) {
+    this.isSyncing = isSyncing;
+    this.runtime = services.runtime();
+    this.views = services.views();
+    this.effects =
+        new MemberRemovalEffects(
+            services.ports(), services.view(), services.ownerships(), services.fences());
+    this.events = new PowerEvents(services.ports(), services.deferred());
+    this.ownerships = services.ownerships();
+    this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
+  }
+
+  @Override
+  public void changed(ChangeBatch batch) {
+    batch.groups().stream().filter(unfinished::containsKey).forEach(queue::enqueue);
+    batch.redefined().forEach(queue::enqueue);
+    for (Change change : batch.changes()) {
+      if (change instanceof Change.Machines(var namespace, var vms)) {
+        releasing(namespace, vms).forEach(queue::enqueue);
+      } else if (change instanceof Change.Running(var namespace, var vms)) {
+        releasing(namespace, vms).forEach(queue::enqueue);
+      }
     }
+  }
 
-    @Override
-    public void changed(ChangeBatch batch) {
-        batch.groups().stream().filter(unfinished::containsKey).forEach(queue::enqueue);
-        batch.redefined().forEach(queue::enqueue);
-        for (Change change : batch.changes()) {
-            if (change instanceof Change.Machines(var namespace, var vms)) {
-                releasing(namespace, vms).forEach(queue::enqueue);
-            } else if (change instanceof Change.Running(var namespace, var vms)) {
-                releasing(namespace, vms).forEach(queue::enqueue);
-            }
-        }
-    }
+  private List<GroupId> releasing(String namespace, Set<String> vms) {
+    return unfinished.entrySet().stream()
+        .filter(group -> group.getKey().namespace().equals(namespace))
+        .filter(group -> !Collections.disjoint(group.getValue(), vms))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
 
-    private List<GroupId> releasing(String namespace, Set<String> vms) {
-        return unfinished.entrySet().stream()
-                .filter(group -> group.getKey().namespace().equals(namespace))
-                .filter(group -> !Collections.disjoint(group.getValue(), vms))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
+  @Override
+  public void enqueue(GroupId group) {
+    queue.enqueue(group);
+  }
 
-    @Override
-    public void enqueue(GroupId group) {
-        queue.enqueue(group);
+  private Optional<Instant> reconcile(GroupId group) {
+    if (views.isInOperation(group)) {
+      return Optional.empty();
     }
+    GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
+    if (observed.definition().isPresent() || !observed.quorumClusterListed()) {
+      goneSince.remove(group);
+    } else {
+      goneSince.putIfAbsent(group, observed.now());
+    }
+    if (views.leaving(group)) {
+      // Removing a deployment is an explicit request, so there is no grace period.
+      goneSince.put(group, Instant.EPOCH);
+    }
+    if (observed.ownership().isEmpty()) {
+      goneSince.remove(group);
+      unfinished.remove(group);
+      lastRemoval.remove(group);
+      return Optional.empty();
+    }
+    Optional<Instant> since = Optional.ofNullable(goneSince.get(group));
+    MemberRemoval.Observed departing = views.memberRemoval(observed, since);
+    if (departing.removedVms().isEmpty()
+        && departing.fencedAndGone().isEmpty()
+        && since.isEmpty()) {
+      unfinished.remove(group);
+      lastRemoval.remove(group);
+    } else {
+      Set<String> vms = new HashSet<>(departing.fencedAndGone());
+      departing.removedVms().forEach(leaver -> vms.add(leaver.name()));
+      if (!unfinished.getOrDefault(group, Set.of()).containsAll(vms)) {
+        lastRemoval.put(group, observed.now());
+      }
+      unfinished.put(group, vms);
+    }
+    Decision decision = MemberRemoval.decide(departing);
+    if (observed.definition().filter(definition -> definition.spec().selector() != null).isPresent()
+        && lastRemoval.containsKey(group)) {
+      decision = decision.afterGracePeriod(lastRemoval.get(group), observed.now());
+    }
+    if (decision.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
+      return decision.requeueAt();
+    }
+    // A sync that began before the removal can still create a copy, which must find its fence.
+    if (isSyncing.test(group)
+        && decision.steps().stream().anyMatch(Step.UnfenceLast.class::isInstance)) {
+      return Optional.of(runtime.now().plus(BETWEEN_STEPS));
+    }
+    Set<Used> inUse = await(effects.inUse(group, decision.steps()));
+    if (!isOwnershipUnchanged(group, observed)) {
+      return Optional.empty();
+    }
+    List<Future<?>> running = new ArrayList<>();
+    for (Step step : decision.steps()) {
+      LOG.atInfo()
+          .addKeyValue("tenant", runtime.tenant())
+          .addKeyValue("group", group)
+          .addKeyValue("step", describe(step))
+          .log("releasing VMs from group");
+      running.add(effects.execute(group, step, inUse).onSuccess(_ -> reportStops(observed, step)));
+    }
+    await(Future.join(running));
+    // Not every step is followed by a fact about the group or these VMs.
+    return Optional.of(runtime.now().plus(BETWEEN_STEPS));
+  }
 
-    private Optional<Instant> reconcile(GroupId group) {
-        if (views.isInOperation(group)) {
-            return Optional.empty();
+  private void reportStops(GroupObservation observed, Step step) {
+    if (step instanceof Step.Hold hold) {
+      for (GroupEffect effect : hold.effects()) {
+        if (effect instanceof GroupEffect.PatchVm vm) {
+          events.report(observed.group(), vm, PowerNotice.of(observed, vm));
         }
-        GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
-        if (observed.definition().isPresent() || !observed.quorumClusterListed()) {
-            goneSince.remove(group);
-        } else {
-            goneSince.putIfAbsent(group, observed.now());
-        }
-        if (views.leaving(group)) {
-            // Removing a deployment is an explicit request, so there is no grace period.
-            goneSince.put(group, Instant.EPOCH);
-        }
-        if (observed.ownership().isEmpty()) {
-            goneSince.remove(group);
-            unfinished.remove(group);
-            lastRemoval.remove(group);
-            return Optional.empty();
-        }
-        Optional<Instant> since = Optional.ofNullable(goneSince.get(group));
-        MemberRemoval.Observed departing = views.memberRemoval(observed, since);
-        if (departing.removedVms().isEmpty()
-                && departing.fencedAndGone().isEmpty()
-                && since.isEmpty()) {
-            unfinished.remove(group);
-            lastRemoval.remove(group);
-        } else {
-            Set<String> vms = new HashSet<>(departing.fencedAndGone());
-            departing.removedVms().forEach(leaver -> vms.add(leaver.name()));
-            if (!unfinished.getOrDefault(group, Set.of()).containsAll(vms)) {
-                lastRemoval.put(group, observed.now());
-            }
-            unfinished.put(group, vms);
-        }
-        Decision decision = MemberRemoval.decide(departing);
-        if (observed.definition()
-                        .filter(definition -> definition.spec().selector() != null)
-                        .isPresent()
-                && lastRemoval.containsKey(group)) {
-            decision = decision.afterGracePeriod(lastRemoval.get(group), observed.now());
-        }
-        if (decision.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
-            return decision.requeueAt();
-        }
-        // A sync that began before the removal can still create a copy, which must find its fence.
-        if (isSyncing.test(group)
-                && decision.steps().stream().anyMatch(Step.UnfenceLast.class::isInstance)) {
-            return Optional.of(runtime.now().plus(BETWEEN_STEPS));
-        }
-        Set<Used> inUse = await(effects.inUse(group, decision.steps()));
-        if (!isOwnershipUnchanged(group, observed)) {
-            return Optional.empty();
-        }
-        List<Future<?>> running = new ArrayList<>();
-        for (Step step : decision.steps()) {
-            LOG.atInfo()
-                    .addKeyValue("tenant", runtime.tenant())
-                    .addKeyValue("group", group)
-                    .addKeyValue("step", describe(step))
-                    .log("releasing VMs from group");
-            running.add(
-                    effects.execute(group, step, inUse)
-                            .onSuccess(_ -> reportStops(observed, step)));
-        }
-        await(Future.join(running));
-        // Not every step is followed by a fact about the group or these VMs.
-        return Optional.of(runtime.now().plus(BETWEEN_STEPS));
+      }
     }
+  }
 
-    private void reportStops(GroupObservation observed, Step step) {
-        if (step instanceof Step.Hold hold) {
-            for (GroupEffect effect : hold.effects()) {
-                if (effect instanceof GroupEffect.PatchVm vm) {
-                    events.report(observed.group(), vm, PowerNotice.of(observed, vm));
-                }
-            }
-        }
-    }
+  private boolean isOwnershipUnchanged(GroupId group, GroupObservation observed) {
+    Optional<Ownership> now = await(ownerships.read(group)).map(ObservedOwnership::ownership);
+    return now.equals(observed.ownership().map(ObservedOwnership::ownership));
+  }
 
-    private boolean isOwnershipUnchanged(GroupId group, GroupObservation observed) {
-        Optional<Ownership> now = await(ownerships.read(group)).map(ObservedOwnership::ownership);
-        return now.equals(observed.ownership().map(ObservedOwnership::ownership));
-    }
-
-    private static String describe(Step step) {
-        return switch (step) {
-            case Step.Hold h -> "fence and halt on " + h.at();
-            case Step.Delete d ->
-                    "delete the synced resources of " + d.vm().name() + " on " + d.at();
-            case Step.Unclaim u -> "remove the fencing token from " + u.vm() + " on " + u.at();
-            case Step.Unfence u -> "unfence " + u.vms() + " on " + u.at();
-            case Step.UnfenceLast u -> "unfence " + u.vms() + " on " + u.at();
-            case Step.ForgetLeftBehind f -> "clear the not-recovered state of " + f.vms();
-            case Step.RetireOwnership _ -> "retire the GroupOwnership, keeping its history";
-            case Step.ForgetOwnership _ -> "delete the GroupOwnership";
-        };
-    }
+  private static String describe(Step step) {
+    return switch (step) {
+      case Step.Hold h -> "fence and halt on " + h.at();
+      case Step.Delete d -> "delete the synced resources of " + d.vm().name() + " on " + d.at();
+      case Step.Unclaim u -> "remove the fencing token from " + u.vm() + " on " + u.at();
+      case Step.Unfence u -> "unfence " + u.vms() + " on " + u.at();
+      case Step.UnfenceLast u -> "unfence " + u.vms() + " on " + u.at();
+      case Step.ForgetLeftBehind f -> "clear the not-recovered state of " + f.vms();
+      case Step.RetireOwnership _ -> "retire the GroupOwnership, keeping its history";
+      case Step.ForgetOwnership _ -> "delete the GroupOwnership";
+    };
+  }
 }

@@ -17,66 +17,64 @@ import java.util.function.Consumer;
  */
 final class NewGroupLimiter {
 
-    /** Enough to keep an API server busy. */
-    static final int MAX_CONCURRENT = 32;
+  /** Enough to keep an API server busy. */
+  static final int MAX_CONCURRENT = 32;
 
-    /**
-     * A group gives up its permit after this time, because its sync may be blocked indefinitely.
-     */
-    static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(5);
+  /** A group gives up its permit after this time, because its sync may be blocked indefinitely. */
+  static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Consumer<GroupId> admitted;
+  private final Consumer<GroupId> admitted;
 
-    /** Groups being set up and when their permits expire, earliest first. */
-    private final Map<GroupId, Instant> permits = new LinkedHashMap<>();
+  /** Groups being set up and when their permits expire, earliest first. */
+  private final Map<GroupId, Instant> permits = new LinkedHashMap<>();
 
-    private final Set<GroupId> waiting = new LinkedHashSet<>();
+  private final Set<GroupId> waiting = new LinkedHashSet<>();
 
-    /**
-     * @param admitted called when a group that had to wait may begin
-     */
-    NewGroupLimiter(Consumer<GroupId> admitted) {
-        this.admitted = admitted;
+  /**
+   * @param admitted called when a group that had to wait may begin
+   */
+  NewGroupLimiter(Consumer<GroupId> admitted) {
+    this.admitted = admitted;
+  }
+
+  /** Whether the group may be set up now. If not, {@code admitted} is called later. */
+  boolean tryAcquire(GroupId group, Instant now) {
+    if (permits.containsKey(group)) {
+      return true;
     }
-
-    /** Whether the group may be set up now. If not, {@code admitted} is called later. */
-    boolean tryAcquire(GroupId group, Instant now) {
-        if (permits.containsKey(group)) {
-            return true;
-        }
-        if (permits.size() >= MAX_CONCURRENT) {
-            waiting.add(group);
-            return false;
-        }
-        waiting.remove(group);
-        permits.put(group, now.plus(PERMIT_TIMEOUT));
-        return true;
+    if (permits.size() >= MAX_CONCURRENT) {
+      waiting.add(group);
+      return false;
     }
+    waiting.remove(group);
+    permits.put(group, now.plus(PERMIT_TIMEOUT));
+    return true;
+  }
 
-    /**
-     * Releases the permit: the group's resources are synced as far as possible, or it was deleted.
-     */
-    void release(GroupId group, Instant now) {
-        waiting.remove(group);
-        if (permits.remove(group) != null) {
-            admitNext(now);
-        }
+  /**
+   * Releases the permit: the group's resources are synced as far as possible, or it was deleted.
+   */
+  void release(GroupId group, Instant now) {
+    waiting.remove(group);
+    if (permits.remove(group) != null) {
+      admitNext(now);
     }
+  }
 
-    /** Removes groups that take too long. Returns when to call this again. */
-    Optional<Instant> expire(Instant now) {
-        if (permits.values().removeIf(until -> !until.isAfter(now))) {
-            admitNext(now);
-        }
-        return waiting.isEmpty() ? Optional.empty() : permits.values().stream().findFirst();
+  /** Removes groups that take too long. Returns when to call this again. */
+  Optional<Instant> expire(Instant now) {
+    if (permits.values().removeIf(until -> !until.isAfter(now))) {
+      admitNext(now);
     }
+    return waiting.isEmpty() ? Optional.empty() : permits.values().stream().findFirst();
+  }
 
-    private void admitNext(Instant now) {
-        while (permits.size() < MAX_CONCURRENT && !waiting.isEmpty()) {
-            GroupId next = waiting.iterator().next();
-            waiting.remove(next);
-            permits.put(next, now.plus(PERMIT_TIMEOUT));
-            admitted.accept(next);
-        }
+  private void admitNext(Instant now) {
+    while (permits.size() < MAX_CONCURRENT && !waiting.isEmpty()) {
+      GroupId next = waiting.iterator().next();
+      waiting.remove(next);
+      permits.put(next, now.plus(PERMIT_TIMEOUT));
+      admitted.accept(next);
     }
+  }
 }

@@ -23,80 +23,69 @@ import java.util.function.Supplier;
  */
 final class QuiescedGuests {
 
-    /** After this time KubeVirt thaws the file systems. All calls have ended by then. */
-    private static final String FROZEN_FOR = "20s";
+  /** After this time KubeVirt thaws the file systems. All calls have ended by then. */
+  private static final String FROZEN_FOR = "20s";
 
-    /**
-     * @param launchers uids of the VM's launcher pods, by name
-     * @param halt writes the VM's power, if the VM has not changed since it was read
-     */
-    static Future<Void> stop(
-            Deletions deletions,
-            KubernetesApi cluster,
-            String namespace,
-            String vm,
-            Map<String, String> launchers,
-            Supplier<Future<Void>> halt,
-            Consumer<Fallback> report) {
-        String guest =
-                "/apis/subresources.kubevirt.io/v1/namespaces/%s/virtualmachineinstances/%s/"
-                        .formatted(namespace, vm);
-        ObjectNode limit = JsonNodeFactory.instance.objectNode().put("unfreezeTimeout", FROZEN_FOR);
-        return cluster.put(guest + "freeze", limit)
-                .compose(
-                        _ ->
-                                halt.get()
-                                        .onFailure(_ -> unfreeze(cluster, guest, report))
-                                        .compose(
-                                                _ ->
-                                                        end(
-                                                                deletions, cluster, namespace,
-                                                                launchers, report)),
-                        failure -> {
-                            Fallback shutdown =
-                                    Fallbacks.after(failure, Kind.SHUTDOWN, Fallback.CHECK_AGENT);
-                            return halt.get().onSuccess(_ -> report.accept(shutdown));
-                        });
-    }
+  /**
+   * @param launchers uids of the VM's launcher pods, by name
+   * @param halt writes the VM's power, if the VM has not changed since it was read
+   */
+  static Future<Void> stop(
+      Deletions deletions,
+      KubernetesApi cluster,
+      String namespace,
+      String vm,
+      Map<String, String> launchers,
+      Supplier<Future<Void>> halt,
+      Consumer<Fallback> report) {
+    String guest =
+        "/apis/subresources.kubevirt.io/v1/namespaces/%s/virtualmachineinstances/%s/"
+            .formatted(namespace, vm);
+    ObjectNode limit = JsonNodeFactory.instance.objectNode().put("unfreezeTimeout", FROZEN_FOR);
+    return cluster
+        .put(guest + "freeze", limit)
+        .compose(
+            _ ->
+                halt.get()
+                    .onFailure(_ -> unfreeze(cluster, guest, report))
+                    .compose(_ -> end(deletions, cluster, namespace, launchers, report)),
+            failure -> {
+              Fallback shutdown = Fallbacks.after(failure, Kind.SHUTDOWN, Fallback.CHECK_AGENT);
+              return halt.get().onSuccess(_ -> report.accept(shutdown));
+            });
+  }
 
-    private static Future<Void> end(
-            Deletions deletions,
-            KubernetesApi cluster,
-            String namespace,
-            Map<String, String> launchers,
-            Consumer<Fallback> report) {
-        return Future.join(
-                        launchers.entrySet().stream()
-                                .map(
-                                        pod ->
-                                                deletions.endPod(
-                                                        cluster,
-                                                        namespace,
-                                                        pod.getKey(),
-                                                        pod.getValue()))
-                                .toList())
-                .<Void>mapEmpty()
-                .onFailure(
-                        failure -> {
-                            if (!ResponseFacts.isNotFound(failure)) {
-                                report.accept(
-                                        Fallbacks.after(
-                                                failure,
-                                                Kind.FROZEN_SHUTDOWN,
-                                                "Check why its virt-launcher pod cannot be deleted"));
-                            }
-                        })
-                .otherwiseEmpty();
-    }
+  private static Future<Void> end(
+      Deletions deletions,
+      KubernetesApi cluster,
+      String namespace,
+      Map<String, String> launchers,
+      Consumer<Fallback> report) {
+    return Future.join(
+            launchers.entrySet().stream()
+                .map(pod -> deletions.endPod(cluster, namespace, pod.getKey(), pod.getValue()))
+                .toList())
+        .<Void>mapEmpty()
+        .onFailure(
+            failure -> {
+              if (!ResponseFacts.isNotFound(failure)) {
+                report.accept(
+                    Fallbacks.after(
+                        failure,
+                        Kind.FROZEN_SHUTDOWN,
+                        "Check why its virt-launcher pod cannot be deleted"));
+              }
+            })
+        .otherwiseEmpty();
+  }
 
-    private static void unfreeze(KubernetesApi cluster, String guest, Consumer<Fallback> report) {
-        cluster.put(guest + "unfreeze", JsonNodeFactory.instance.objectNode())
-                .onFailure(
-                        failure ->
-                                report.accept(
-                                        Fallbacks.after(
-                                                failure, Kind.STAYS_FROZEN, Fallback.CHECK_AGENT)));
-    }
+  private static void unfreeze(KubernetesApi cluster, String guest, Consumer<Fallback> report) {
+    cluster
+        .put(guest + "unfreeze", JsonNodeFactory.instance.objectNode())
+        .onFailure(
+            failure ->
+                report.accept(Fallbacks.after(failure, Kind.STAYS_FROZEN, Fallback.CHECK_AGENT)));
+  }
 
-    private QuiescedGuests() {}
+  private QuiescedGuests() {}
 }

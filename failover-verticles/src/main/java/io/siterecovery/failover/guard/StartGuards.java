@@ -41,297 +41,283 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartGuards implements Capability {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StartGuards.class);
+  private static final Logger LOG = LoggerFactory.getLogger(StartGuards.class);
 
-    /** How long a release waits for the other site to be listed. */
-    private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(1);
+  /** How long a release waits for the other site to be listed. */
+  private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration RECHECK = Duration.ofSeconds(1);
+  private static final Duration RECHECK = Duration.ofSeconds(1);
 
-    private final DeploymentServices services;
-    private final TenantRuntime runtime;
-    private final GroupViews views;
-    private final ReconcileQueue<ClusterId> queue;
-    private final Map<ClusterId, GuardedNamespaces> sites = new LinkedHashMap<>();
-    private final Map<ClusterId, Promise<Void>> nextPass = new HashMap<>();
+  private final DeploymentServices services;
+  private final TenantRuntime runtime;
+  private final GroupViews views;
+  private final ReconcileQueue<ClusterId> queue;
+  private final Map<ClusterId, GuardedNamespaces> sites = new LinkedHashMap<>();
+  private final Map<ClusterId, Promise<Void>> nextPass = new HashMap<>();
 
-    /** The boots of each site that are older than the last read of the ownerships. */
-    private final Map<ClusterId, Set<String>> bootsBeforeRead = new HashMap<>();
+  /** The boots of each site that are older than the last read of the ownerships. */
+  private final Map<ClusterId, Set<String>> bootsBeforeRead = new HashMap<>();
 
-    /** The VMs of each group, by namespace. It is rebuilt when {@code isStale}. */
-    private final Map<String, Map<GroupId, Set<String>>> groups = new TreeMap<>();
+  /** The VMs of each group, by namespace. It is rebuilt when {@code isStale}. */
+  private final Map<String, Map<GroupId, Set<String>>> groups = new TreeMap<>();
 
-    private boolean isStale = true;
+  private boolean isStale = true;
 
-    public StartGuards(DeploymentServices services) {
-        this.services = services;
-        this.runtime = services.runtime();
-        this.views = services.views();
-        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
-        for (ClusterId site : views.sites()) {
-            sites.put(
-                    site,
-                    new GuardedNamespaces(services.ports().cluster(site.name()), runtime.tenant()));
-        }
+  public StartGuards(DeploymentServices services) {
+    this.services = services;
+    this.runtime = services.runtime();
+    this.views = services.views();
+    this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
+    for (ClusterId site : views.sites()) {
+      sites.put(
+          site, new GuardedNamespaces(services.ports().cluster(site.name()), runtime.tenant()));
     }
+  }
 
-    /**
-     * Completes once each site guards the group's VMs, or cannot do so. Until then the group gets
-     * no active site and is not synced, so that it cannot fail over.
-     *
-     * @return false while a site's policies are being installed or the quorum cluster is
-     *     unreachable; all groups are enqueued after that
-     */
-    public Future<Boolean> covering(GroupId group) {
-        List<ClusterId> uncovered =
-                sites.keySet().stream().filter(site -> !covers(site, group)).toList();
-        if (sites.keySet().stream().anyMatch(this::awaitsPolicies)
-                || (views.isQuorumUnreachable() && uncovered.stream().anyMatch(views::known))) {
-            return Future.succeededFuture(false);
-        }
-        return Future.all(uncovered.stream().map(site -> afterNextPass(site, group)).toList())
-                .map(true);
+  /**
+   * Completes once each site guards the group's VMs, or cannot do so. Until then the group gets no
+   * active site and is not synced, so that it cannot fail over.
+   *
+   * @return false while a site's policies are being installed or the quorum cluster is unreachable;
+   *     all groups are enqueued after that
+   */
+  public Future<Boolean> covering(GroupId group) {
+    List<ClusterId> uncovered =
+        sites.keySet().stream().filter(site -> !covers(site, group)).toList();
+    if (sites.keySet().stream().anyMatch(this::awaitsPolicies)
+        || (views.isQuorumUnreachable() && uncovered.stream().anyMatch(views::known))) {
+      return Future.succeededFuture(false);
     }
+    return Future.all(uncovered.stream().map(site -> afterNextPass(site, group)).toList())
+        .map(true);
+  }
 
-    private boolean awaitsPolicies(ClusterId site) {
-        return views.known(site) && services.policies().installedFor(site).isEmpty();
+  private boolean awaitsPolicies(ClusterId site) {
+    return views.known(site) && services.policies().installedFor(site).isEmpty();
+  }
+
+  private boolean covers(ClusterId site, GroupId group) {
+    return at(site).isRefused(group.namespace())
+        || at(site)
+            .of(group.namespace())
+            .filter(guard -> guard.covers(views.guardedVms(group)))
+            .isPresent();
+  }
+
+  private Future<Void> afterNextPass(ClusterId site, GroupId group) {
+    track(group);
+    Promise<Void> pass = nextPass.computeIfAbsent(site, _ -> Promise.promise());
+    queue.enqueue(site);
+    return pass.future();
+  }
+
+  @Override
+  public void changed(ChangeBatch batch) {
+    isStale |= batch.everything();
+    boolean redefined = batch.everything();
+    for (GroupId group : batch.redefined()) {
+      redefined |= track(group);
     }
-
-    private boolean covers(ClusterId site, GroupId group) {
-        return at(site).isRefused(group.namespace())
-                || at(site).of(group.namespace())
-                        .filter(guard -> guard.covers(views.guardedVms(group)))
-                        .isPresent();
-    }
-
-    private Future<Void> afterNextPass(ClusterId site, GroupId group) {
-        track(group);
-        Promise<Void> pass = nextPass.computeIfAbsent(site, _ -> Promise.promise());
+    for (ClusterId site : sites.keySet()) {
+      if (redefined || batch.groups().stream().anyMatch(group -> isAwaited(site, group))) {
         queue.enqueue(site);
-        return pass.future();
+      }
     }
+  }
 
-    @Override
-    public void changed(ChangeBatch batch) {
-        isStale |= batch.everything();
-        boolean redefined = batch.everything();
-        for (GroupId group : batch.redefined()) {
-            redefined |= track(group);
-        }
-        for (ClusterId site : sites.keySet()) {
-            if (redefined || batch.groups().stream().anyMatch(group -> isAwaited(site, group))) {
-                queue.enqueue(site);
-            }
-        }
-    }
+  @Override
+  public void close() {
+    List.copyOf(nextPass.values()).forEach(pass -> pass.tryFail("the deployment has stopped"));
+  }
 
-    @Override
-    public void close() {
-        List.copyOf(nextPass.values()).forEach(pass -> pass.tryFail("the deployment has stopped"));
-    }
+  /** Updates the VMs of a group, and returns whether they have changed. */
+  private boolean track(GroupId group) {
+    Set<String> vms = views.guardedVms(group);
+    // A group without VMs may be gone, which only the whole list shows.
+    isStale |= vms.isEmpty();
+    Set<String> before =
+        groups.computeIfAbsent(group.namespace(), _ -> new LinkedHashMap<>()).put(group, vms);
+    return vms.isEmpty() || !vms.equals(before);
+  }
 
-    /** Updates the VMs of a group, and returns whether they have changed. */
-    private boolean track(GroupId group) {
-        Set<String> vms = views.guardedVms(group);
-        // A group without VMs may be gone, which only the whole list shows.
-        isStale |= vms.isEmpty();
-        Set<String> before =
-                groups.computeIfAbsent(group.namespace(), _ -> new LinkedHashMap<>())
-                        .put(group, vms);
-        return vms.isEmpty() || !vms.equals(before);
-    }
+  /** Whether a change of the group may let the guard release a VM. */
+  private boolean isAwaited(ClusterId site, GroupId group) {
+    return at(site).of(group.namespace()).filter(guard -> !guard.held().isEmpty()).isPresent();
+  }
 
-    /** Whether a change of the group may let the guard release a VM. */
-    private boolean isAwaited(ClusterId site, GroupId group) {
-        return at(site).of(group.namespace()).filter(guard -> !guard.held().isEmpty()).isPresent();
-    }
+  private GuardedNamespaces at(ClusterId site) {
+    return Optional.ofNullable(sites.get(site)).orElseThrow();
+  }
 
-    private GuardedNamespaces at(ClusterId site) {
-        return Optional.ofNullable(sites.get(site)).orElseThrow();
+  private Optional<Instant> reconcile(ClusterId site) {
+    Promise<Void> pass = Optional.ofNullable(nextPass.remove(site)).orElseGet(Promise::promise);
+    try {
+      Optional<Instant> next = updateAll(site);
+      pass.tryComplete();
+      return next;
+    } catch (Exception e) {
+      pass.tryFail(e);
+      throw e;
     }
+  }
 
-    private Optional<Instant> reconcile(ClusterId site) {
-        Promise<Void> pass = Optional.ofNullable(nextPass.remove(site)).orElseGet(Promise::promise);
-        try {
-            Optional<Instant> next = updateAll(site);
-            pass.tryComplete();
-            return next;
-        } catch (Exception e) {
-            pass.tryFail(e);
-            throw e;
-        }
+  private Optional<Instant> updateAll(ClusterId site) {
+    GuardedNamespaces guards = at(site);
+    if (!isObserved(site)) {
+      // Administrators may change the guards meanwhile, as pgctl force-start does.
+      guards.invalidate();
+      return Optional.empty();
     }
+    guards.refresh(runtime.now());
+    Set<String> boots = boots(site).orElse(Set.of());
+    rebuildIfStale();
+    boolean hasNewBoot =
+        groups.keySet().stream()
+            .filter(namespace -> !guards.isRefused(namespace))
+            .map(guards::of)
+            .anyMatch(guard -> guard.filter(g -> g.boots().containsAll(boots)).isEmpty());
+    if (hasNewBoot && !bootsBeforeRead.getOrDefault(site, Set.of()).containsAll(boots)) {
+      await(services.ownerships().readAll());
+      bootsBeforeRead.put(site, boots);
+      rebuildIfStale();
+    }
+    if (!isObserved(site)) {
+      return Optional.empty();
+    }
+    boolean mayRelease = isOtherSiteSettled(site);
+    Set<String> namespaces = new TreeSet<>(groups.keySet());
+    namespaces.addAll(guards.names());
+    namespaces.removeIf(guards::isRefused);
+    List<Future<?>> writes = new ArrayList<>();
+    for (String namespace : namespaces) {
+      Set<String> released =
+          guards.of(namespace).filter(_ -> !mayRelease).map(StartGuard::boots).orElse(boots);
+      writes.add(update(site, namespace, released));
+    }
+    await(Future.join(writes));
+    return mayRelease || !hasNewBoot ? Optional.empty() : Optional.of(runtime.now().plus(RECHECK));
+  }
 
-    private Optional<Instant> updateAll(ClusterId site) {
-        GuardedNamespaces guards = at(site);
-        if (!isObserved(site)) {
-            // Administrators may change the guards meanwhile, as pgctl force-start does.
-            guards.invalidate();
-            return Optional.empty();
-        }
-        guards.refresh(runtime.now());
-        Set<String> boots = boots(site).orElse(Set.of());
-        rebuildIfStale();
-        boolean hasNewBoot =
-                groups.keySet().stream()
-                        .filter(namespace -> !guards.isRefused(namespace))
-                        .map(guards::of)
-                        .anyMatch(
-                                guard -> guard.filter(g -> g.boots().containsAll(boots)).isEmpty());
-        if (hasNewBoot && !bootsBeforeRead.getOrDefault(site, Set.of()).containsAll(boots)) {
-            await(services.ownerships().readAll());
-            bootsBeforeRead.put(site, boots);
-            rebuildIfStale();
-        }
-        if (!isObserved(site)) {
-            return Optional.empty();
-        }
-        boolean mayRelease = isOtherSiteSettled(site);
-        Set<String> namespaces = new TreeSet<>(groups.keySet());
-        namespaces.addAll(guards.names());
-        namespaces.removeIf(guards::isRefused);
-        List<Future<?>> writes = new ArrayList<>();
-        for (String namespace : namespaces) {
-            Set<String> released =
-                    guards.of(namespace)
-                            .filter(_ -> !mayRelease)
-                            .map(StartGuard::boots)
-                            .orElse(boots);
-            writes.add(update(site, namespace, released));
-        }
-        await(Future.join(writes));
-        return mayRelease || !hasNewBoot
-                ? Optional.empty()
-                : Optional.of(runtime.now().plus(RECHECK));
+  private void rebuildIfStale() {
+    if (isStale) {
+      groups.clear();
+      views.groups().forEach(this::track);
+      isStale = false;
     }
+  }
 
-    private void rebuildIfStale() {
-        if (isStale) {
-            groups.clear();
-            views.groups().forEach(this::track);
-            isStale = false;
-        }
-    }
+  private boolean isObserved(ClusterId site) {
+    return runtime.isActive()
+        && views.isQuorumListed()
+        && !views.isQuorumUnreachable()
+        && views.known(site)
+        && boots(site).isPresent();
+  }
 
-    private boolean isObserved(ClusterId site) {
-        return runtime.isActive()
-                && views.isQuorumListed()
-                && !views.isQuorumUnreachable()
-                && views.known(site)
-                && boots(site).isPresent();
+  /** The boot IDs of a site's nodes; empty while a record of an earlier release lacks one. */
+  private Optional<Set<String>> boots(ClusterId site) {
+    Set<String> boots = new HashSet<>();
+    for (ClusterFact fact : services.view().list(site.name(), ResourceKind.NODE, "").values()) {
+      if (!(fact instanceof NodeFact node) || node.bootId() == null) {
+        return Optional.empty();
+      }
+      boots.add(node.bootId());
     }
+    boots.remove("");
+    return Optional.of(boots);
+  }
 
-    /** The boot IDs of a site's nodes; empty while a record of an earlier release lacks one. */
-    private Optional<Set<String>> boots(ClusterId site) {
-        Set<String> boots = new HashSet<>();
-        for (ClusterFact fact : services.view().list(site.name(), ResourceKind.NODE, "").values()) {
-            if (!(fact instanceof NodeFact node) || node.bootId() == null) {
-                return Optional.empty();
-            }
-            boots.add(node.bootId());
-        }
-        boots.remove("");
-        return Optional.of(boots);
-    }
+  /** Only the other site's VMs show that {@code pgctl force-start} has taken a group over. */
+  private boolean isOtherSiteSettled(ClusterId site) {
+    Instant now = runtime.now();
+    return views.sites().stream()
+        .filter(other -> !other.equals(site))
+        .allMatch(
+            other ->
+                views.known(other)
+                    || views.isUnreachable(other, now)
+                    || services
+                        .view()
+                        .reachability(other.name())
+                        .filter(r -> r.since().plus(LISTING_TIMEOUT).isBefore(now))
+                        .isPresent());
+  }
 
-    /** Only the other site's VMs show that {@code pgctl force-start} has taken a group over. */
-    private boolean isOtherSiteSettled(ClusterId site) {
-        Instant now = runtime.now();
-        return views.sites().stream()
-                .filter(other -> !other.equals(site))
-                .allMatch(
-                        other ->
-                                views.known(other)
-                                        || views.isUnreachable(other, now)
-                                        || services.view()
-                                                .reachability(other.name())
-                                                .filter(
-                                                        r ->
-                                                                r.since()
-                                                                        .plus(LISTING_TIMEOUT)
-                                                                        .isBefore(now))
-                                                .isPresent());
+  private Future<?> update(ClusterId site, String namespace, Set<String> boots) {
+    GuardedNamespaces guards = at(site);
+    Optional<StartGuard> stored = guards.of(namespace);
+    Map<GroupId, Set<String>> members = groups.getOrDefault(namespace, Map.of());
+    if (members.isEmpty()) {
+      return stored.isEmpty() ? Future.succeededFuture() : write(site, namespace, Optional.empty());
     }
+    Optional<StartGuard> sameBoots = stored.filter(guard -> guard.boots().containsAll(boots));
+    Set<String> vms = new HashSet<>(withStandbyCopy(site, namespace));
+    Set<String> held = new HashSet<>();
+    Set<String> mustBeOff = new HashSet<>();
+    for (Map.Entry<GroupId, Set<String>> group : members.entrySet()) {
+      vms.addAll(group.getValue());
+      Set<String> doubted =
+          group.getValue().stream()
+              .filter(vm -> sameBoots.map(guard -> guard.holds(vm)).orElse(true))
+              .collect(Collectors.toSet());
+      if (!doubted.isEmpty()) {
+        BootRelease release =
+            services
+                .decisions()
+                .release(
+                    views.observe(group.getKey(), runtime.instanceId(), runtime.now()),
+                    site,
+                    doubted,
+                    stored.isEmpty());
+        held.addAll(release.held());
+        mustBeOff.addAll(release.mustBeOff());
+      }
+    }
+    boolean enforced =
+        services
+            .policies()
+            .isEnforced(site)
+            .or(() -> stored.map(StartGuard::enforced))
+            .orElse(false);
+    Set<String> released = sameBoots.map(StartGuard::boots).orElse(boots);
+    return guards
+        .alive(namespace, mustBeOff)
+        .compose(
+            alive -> {
+              held.addAll(alive);
+              Optional<StartGuard> next =
+                  Optional.of(new StartGuard(enforced, vms, released, held));
+              services.view().applyHeldVms(site.name(), namespace, held);
+              return next.equals(stored) ? Future.succeededFuture() : write(site, namespace, next);
+            });
+  }
 
-    private Future<?> update(ClusterId site, String namespace, Set<String> boots) {
-        GuardedNamespaces guards = at(site);
-        Optional<StartGuard> stored = guards.of(namespace);
-        Map<GroupId, Set<String>> members = groups.getOrDefault(namespace, Map.of());
-        if (members.isEmpty()) {
-            return stored.isEmpty()
-                    ? Future.succeededFuture()
-                    : write(site, namespace, Optional.empty());
-        }
-        Optional<StartGuard> sameBoots = stored.filter(guard -> guard.boots().containsAll(boots));
-        Set<String> vms = new HashSet<>(withStandbyCopy(site, namespace));
-        Set<String> held = new HashSet<>();
-        Set<String> mustBeOff = new HashSet<>();
-        for (Map.Entry<GroupId, Set<String>> group : members.entrySet()) {
-            vms.addAll(group.getValue());
-            Set<String> doubted =
-                    group.getValue().stream()
-                            .filter(vm -> sameBoots.map(guard -> guard.holds(vm)).orElse(true))
-                            .collect(Collectors.toSet());
-            if (!doubted.isEmpty()) {
-                BootRelease release =
-                        services.decisions()
-                                .release(
-                                        views.observe(
-                                                group.getKey(),
-                                                runtime.instanceId(),
-                                                runtime.now()),
-                                        site,
-                                        doubted,
-                                        stored.isEmpty());
-                held.addAll(release.held());
-                mustBeOff.addAll(release.mustBeOff());
-            }
-        }
-        boolean enforced =
-                services.policies()
-                        .isEnforced(site)
-                        .or(() -> stored.map(StartGuard::enforced))
-                        .orElse(false);
-        Set<String> released = sameBoots.map(StartGuard::boots).orElse(boots);
-        return guards.alive(namespace, mustBeOff)
-                .compose(
-                        alive -> {
-                            held.addAll(alive);
-                            Optional<StartGuard> next =
-                                    Optional.of(new StartGuard(enforced, vms, released, held));
-                            services.view().applyHeldVms(site.name(), namespace, held);
-                            return next.equals(stored)
-                                    ? Future.succeededFuture()
-                                    : write(site, namespace, next);
-                        });
-    }
+  /**
+   * Such a VM can join a group at the other site while this one is down, when it is too late to
+   * guard it here. Until it joins, it is released with each boot.
+   */
+  private Set<String> withStandbyCopy(ClusterId site, String namespace) {
+    Set<String> here = vmsAt(site, namespace).keySet();
+    return views.sites().stream()
+        .filter(other -> !other.equals(site))
+        .flatMap(other -> vmsAt(other, namespace).entrySet().stream())
+        .filter(vm -> vm.getValue() instanceof VirtualMachineFact copy && copy.halted())
+        .map(Map.Entry::getKey)
+        .filter(here::contains)
+        .collect(Collectors.toSet());
+  }
 
-    /**
-     * Such a VM can join a group at the other site while this one is down, when it is too late to
-     * guard it here. Until it joins, it is released with each boot.
-     */
-    private Set<String> withStandbyCopy(ClusterId site, String namespace) {
-        Set<String> here = vmsAt(site, namespace).keySet();
-        return views.sites().stream()
-                .filter(other -> !other.equals(site))
-                .flatMap(other -> vmsAt(other, namespace).entrySet().stream())
-                .filter(vm -> vm.getValue() instanceof VirtualMachineFact copy && copy.halted())
-                .map(Map.Entry::getKey)
-                .filter(here::contains)
-                .collect(Collectors.toSet());
-    }
+  private Map<String, ClusterFact> vmsAt(ClusterId site, String namespace) {
+    return services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace);
+  }
 
-    private Map<String, ClusterFact> vmsAt(ClusterId site, String namespace) {
-        return services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace);
-    }
-
-    private Future<Object> write(ClusterId site, String namespace, Optional<StartGuard> next) {
-        LOG.atInfo()
-                .addKeyValue("tenant", runtime.tenant())
-                .addKeyValue("cluster", site.name())
-                .addKeyValue("namespace", namespace)
-                .addKeyValue("held", next.map(StartGuard::held).orElse(Set.of()))
-                .log(next.isPresent() ? "updating the start guard" : "removing the start guard");
-        return at(site).write(namespace, next).mapEmpty();
-    }
+  private Future<Object> write(ClusterId site, String namespace, Optional<StartGuard> next) {
+    LOG.atInfo()
+        .addKeyValue("tenant", runtime.tenant())
+        .addKeyValue("cluster", site.name())
+        .addKeyValue("namespace", namespace)
+        .addKeyValue("held", next.map(StartGuard::held).orElse(Set.of()))
+        .log(next.isPresent() ? "updating the start guard" : "removing the start guard");
+    return at(site).write(namespace, next).mapEmpty();
+  }
 }

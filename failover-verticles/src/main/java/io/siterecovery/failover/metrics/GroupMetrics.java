@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param lastTestedAt when a test last succeeded; absent if none did
  */
 record GroupMetrics(
-        String group,
-        String cluster,
-        int rank,
-        String state,
-        String health,
-        String readiness,
-        String standbyLoss,
-        boolean riskUnknown,
-        long bytes,
-        @Nullable Instant since,
-        String testResult,
-        @Nullable Instant lastTestedAt) {}
+    String group,
+    String cluster,
+    int rank,
+    String state,
+    String health,
+    String readiness,
+    String standbyLoss,
+    boolean riskUnknown,
+    long bytes,
+    @Nullable Instant since,
+    String testResult,
+    @Nullable Instant lastTestedAt) {}

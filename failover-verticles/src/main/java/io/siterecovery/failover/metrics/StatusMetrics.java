@@ -19,50 +19,41 @@ import java.util.stream.Collectors;
  */
 public final class StatusMetrics {
 
-    private final Meters meters;
-    private final Set<Map<Label, String>> registered = new HashSet<>();
+  private final Meters meters;
+  private final Set<Map<Label, String>> registered = new HashSet<>();
 
-    private volatile Map<Map<Label, String>, Long> findings = Map.of();
-    private volatile Map<String, String> sites = Map.of();
+  private volatile Map<Map<Label, String>, Long> findings = Map.of();
+  private volatile Map<String, String> sites = Map.of();
 
-    public StatusMetrics(Tenant tenant, Meters meters) {
-        this.meters = meters;
-        for (String status : Label.STATUS.words()) {
-            Map.of("primary", tenant.primary(), "dr", tenant.dr())
-                    .forEach(
-                            (role, name) ->
-                                    meters.gauge(
-                                            Metric.SITE_STATUS,
-                                            Map.of(Label.SITE, role, Label.STATUS, status),
-                                            () ->
-                                                    sites.getOrDefault(name, "Unknown")
-                                                                    .equals(status)
-                                                            ? 1
-                                                            : 0));
-        }
+  public StatusMetrics(Tenant tenant, Meters meters) {
+    this.meters = meters;
+    for (String status : Label.STATUS.words()) {
+      Map.of("primary", tenant.primary(), "dr", tenant.dr())
+          .forEach(
+              (role, name) ->
+                  meters.gauge(
+                      Metric.SITE_STATUS,
+                      Map.of(Label.SITE, role, Label.STATUS, status),
+                      () -> sites.getOrDefault(name, "Unknown").equals(status) ? 1 : 0));
     }
+  }
 
-    public void update(ProtectionZoneStatus status) {
-        sites =
-                Optional.ofNullable(status.sites()).stream()
-                        .flatMap(List::stream)
-                        .collect(Collectors.toMap(SiteStatus::name, SiteStatus::verdict));
-        findings =
-                Optional.ofNullable(status.findings()).stream()
-                        .flatMap(List::stream)
-                        .collect(
-                                Collectors.groupingBy(
-                                        one ->
-                                                Map.of(
-                                                        Label.SEVERITY,
-                                                        one.severity(),
-                                                        Label.FINDING,
-                                                        one.reason()),
-                                        Collectors.counting()));
-        for (Map<Label, String> labels : findings.keySet()) {
-            if (registered.add(labels)) {
-                meters.gauge(Metric.FINDINGS, labels, () -> findings.getOrDefault(labels, 0L));
-            }
-        }
+  public void update(ProtectionZoneStatus status) {
+    sites =
+        Optional.ofNullable(status.sites()).stream()
+            .flatMap(List::stream)
+            .collect(Collectors.toMap(SiteStatus::name, SiteStatus::verdict));
+    findings =
+        Optional.ofNullable(status.findings()).stream()
+            .flatMap(List::stream)
+            .collect(
+                Collectors.groupingBy(
+                    one -> Map.of(Label.SEVERITY, one.severity(), Label.FINDING, one.reason()),
+                    Collectors.counting()));
+    for (Map<Label, String> labels : findings.keySet()) {
+      if (registered.add(labels)) {
+        meters.gauge(Metric.FINDINGS, labels, () -> findings.getOrDefault(labels, 0L));
+      }
     }
+  }
 }

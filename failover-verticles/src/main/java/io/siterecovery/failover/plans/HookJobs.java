@@ -41,272 +41,239 @@ import java.util.stream.Collectors;
  */
 final class HookJobs {
 
-    private static final String OPENSHIFT = "node.openshift.io/os_id";
-    private static final String OLD_ROLES = "Apply the current rbac-workload.yaml there";
+  private static final String OPENSHIFT = "node.openshift.io/os_id";
+  private static final String OLD_ROLES = "Apply the current rbac-workload.yaml there";
 
-    private final DeploymentServices services;
-    private final Tenant tenant;
+  private final DeploymentServices services;
+  private final Tenant tenant;
 
-    HookJobs(DeploymentServices services) {
-        this.services = services;
-        this.tenant = services.tenant();
-    }
+  HookJobs(DeploymentServices services) {
+    this.services = services;
+    this.tenant = services.tenant();
+  }
 
-    /** What is known without asking a site. */
-    HookChecks unread() {
-        return checks(Map.of(), Map.of());
-    }
+  /** What is known without asking a site. */
+  HookChecks unread() {
+    return checks(Map.of(), Map.of());
+  }
 
-    /** Asks the reachable sites. A hook at another site is checked when it starts. */
-    HookChecks check(String plan, RecoveryPlanSpec spec) {
-        Map<HookChecks.At, String> objections = new HashMap<>();
-        List<Future<?>> reads = new ArrayList<>();
-        for (Hook hook : Hook.of(spec).stream().limit(RecoveryPlanSpec.MAX_STEPS).toList()) {
-            for (ClusterId site : services.views().sites()) {
-                if (hook.step().probe() == null && services.views().known(site)) {
-                    reads.add(
-                            consenting(plan, hook.step(), site)
-                                    .otherwise(
-                                            e -> {
-                                                if (e instanceof KubernetesFailure failure
-                                                        && failure.reason() == Reason.INVALID) {
-                                                    objections.put(
-                                                            new HookChecks.At(
-                                                                    site, hook.step().name()),
-                                                            failure.message());
-                                                }
-                                                return JsonNodeFactory.instance.missingNode();
-                                            }));
-                }
-            }
+  /** Asks the reachable sites. A hook at another site is checked when it starts. */
+  HookChecks check(String plan, RecoveryPlanSpec spec) {
+    Map<HookChecks.At, String> objections = new HashMap<>();
+    List<Future<?>> reads = new ArrayList<>();
+    for (Hook hook : Hook.of(spec).stream().limit(RecoveryPlanSpec.MAX_STEPS).toList()) {
+      for (ClusterId site : services.views().sites()) {
+        if (hook.step().probe() == null && services.views().known(site)) {
+          reads.add(
+              consenting(plan, hook.step(), site)
+                  .otherwise(
+                      e -> {
+                        if (e instanceof KubernetesFailure failure
+                            && failure.reason() == Reason.INVALID) {
+                          objections.put(
+                              new HookChecks.At(site, hook.step().name()), failure.message());
+                        }
+                        return JsonNodeFactory.instance.missingNode();
+                      }));
         }
-        await(Future.join(reads));
-        return checks(objections, PlanNamespaces.objections(services, spec));
+      }
     }
+    await(Future.join(reads));
+    return checks(objections, PlanNamespaces.objections(services, spec));
+  }
 
-    /**
-     * The http and probe hooks that NetworkPolicies block. A site that cannot be read adds none.
-     */
-    List<String> blocked(RecoveryPlanSpec spec) {
-        List<Future<Optional<String>>> reads = new ArrayList<>();
-        for (Hook hook : Hook.of(spec).stream().limit(RecoveryPlanSpec.MAX_STEPS).toList()) {
-            if (hook.step().job() == null
-                    && tenant.ownsNamespace(Hook.object(hook.step()).namespace())) {
-                services.views().sites().stream()
-                        .filter(services.views()::known)
-                        .forEach(
-                                site -> reads.add(blocked(hook, site).otherwise(Optional.empty())));
-            }
-        }
-        return reads.stream().flatMap(read -> await(read).stream()).toList();
+  /** The http and probe hooks that NetworkPolicies block. A site that cannot be read adds none. */
+  List<String> blocked(RecoveryPlanSpec spec) {
+    List<Future<Optional<String>>> reads = new ArrayList<>();
+    for (Hook hook : Hook.of(spec).stream().limit(RecoveryPlanSpec.MAX_STEPS).toList()) {
+      if (hook.step().job() == null && tenant.ownsNamespace(Hook.object(hook.step()).namespace())) {
+        services.views().sites().stream()
+            .filter(services.views()::known)
+            .forEach(site -> reads.add(blocked(hook, site).otherwise(Optional.empty())));
+      }
     }
+    return reads.stream().flatMap(read -> await(read).stream()).toList();
+  }
 
-    private Future<Optional<String>> blocked(Hook hook, ClusterId site) {
-        SiteObjectName name = Hook.object(hook.step());
-        Future<Optional<JsonNode>> vm =
-                hook.step().probe() == null
-                        ? Future.succeededFuture(Optional.empty())
-                        : cluster(site)
-                                .get(ResourceKind.VIRTUAL_MACHINE, name.namespace(), name.name())
-                                .map(found -> found.map(KubernetesJson::tree));
-        return cluster(site)
-                .list(ResourceKind.NETWORK_POLICY, name.namespace(), null)
-                .map(all -> all.stream().map(KubernetesJson::tree).map(NetworkPolicy::new).toList())
-                .compose(
-                        policies ->
-                                vm.map(
-                                        found ->
-                                                new HookTraffic(hook, policies)
-                                                        .warning(site, found)));
+  private Future<Optional<String>> blocked(Hook hook, ClusterId site) {
+    SiteObjectName name = Hook.object(hook.step());
+    Future<Optional<JsonNode>> vm =
+        hook.step().probe() == null
+            ? Future.succeededFuture(Optional.empty())
+            : cluster(site)
+                .get(ResourceKind.VIRTUAL_MACHINE, name.namespace(), name.name())
+                .map(found -> found.map(KubernetesJson::tree));
+    return cluster(site)
+        .list(ResourceKind.NETWORK_POLICY, name.namespace(), null)
+        .map(all -> all.stream().map(KubernetesJson::tree).map(NetworkPolicy::new).toList())
+        .compose(policies -> vm.map(found -> new HookTraffic(hook, policies).warning(site, found)));
+  }
+
+  private HookChecks checks(Map<HookChecks.At, String> objections, Map<String, String> namespaces) {
+    return new HookChecks(
+        objections, vm -> services.views().memberOf(vm.namespace(), vm.name()), namespaces);
+  }
+
+  /** The CronJob or Secret of a hook. Fails as invalid if the plan may not use it. */
+  private Future<JsonNode> consenting(String plan, RecoveryPlanSpec.Step hook, ClusterId site) {
+    SiteObjectName name = Hook.object(hook);
+    ResourceKind kind = hook.job() != null ? ResourceKind.CRON_JOB : ResourceKind.SECRET;
+    if (!tenant.ownsNamespace(name.namespace())) {
+      return refuse(
+          "namespace %s does not belong to the deployment. Move the %s to one that does"
+              .formatted(name.namespace(), kind.kind()));
     }
-
-    private HookChecks checks(
-            Map<HookChecks.At, String> objections, Map<String, String> namespaces) {
-        return new HookChecks(
-                objections, vm -> services.views().memberOf(vm.namespace(), vm.name()), namespaces);
+    if (hook.http() != null && tenant.granted().hooks().allowed().isEmpty()) {
+      return refuse(
+          "the deployment may not call any address. Ask the platform's administrator to annotate namespace %s with %s, a list of ranges such as 10.0.0.0/8"
+              .formatted(tenant.namespace(), ApiGroups.HOOK_CIDRS));
     }
+    return cluster(site)
+        .get(kind, name.namespace(), name.name())
+        .recover(
+            e ->
+                e instanceof KubernetesFailure failure && failure.reason() == Reason.FORBIDDEN
+                    ? refuse(
+                        "the control plane may not read %s %s on %s. %s"
+                            .formatted(kind.kind(), name, site, OLD_ROLES))
+                    : Future.failedFuture(e))
+        // One message for both cases, so that a plan cannot find out which Secrets exist.
+        .compose(
+            found ->
+                found
+                    .<JsonNode>map(KubernetesJson::tree)
+                    .filter(object -> HookJob.consents(object, tenant.name(), plan))
+                    .map(Future::succeededFuture)
+                    .orElseGet(
+                        () ->
+                            refuse(
+                                "%s has no %s %s that consents to this plan. Have its owner annotate it with %s=%s/%s"
+                                    .formatted(
+                                        site,
+                                        kind.kind(),
+                                        name,
+                                        ApiGroups.HOOK_FOR,
+                                        tenant.name(),
+                                        plan))));
+  }
 
-    /** The CronJob or Secret of a hook. Fails as invalid if the plan may not use it. */
-    private Future<JsonNode> consenting(String plan, RecoveryPlanSpec.Step hook, ClusterId site) {
-        SiteObjectName name = Hook.object(hook);
-        ResourceKind kind = hook.job() != null ? ResourceKind.CRON_JOB : ResourceKind.SECRET;
-        if (!tenant.ownsNamespace(name.namespace())) {
-            return refuse(
-                    "namespace %s does not belong to the deployment. Move the %s to one that does"
-                            .formatted(name.namespace(), kind.kind()));
-        }
-        if (hook.http() != null && tenant.granted().hooks().allowed().isEmpty()) {
-            return refuse(
-                    "the deployment may not call any address. Ask the platform's administrator to annotate namespace %s with %s, a list of ranges such as 10.0.0.0/8"
-                            .formatted(tenant.namespace(), ApiGroups.HOOK_CIDRS));
-        }
-        return cluster(site)
-                .get(kind, name.namespace(), name.name())
-                .recover(
-                        e ->
-                                e instanceof KubernetesFailure failure
-                                                && failure.reason() == Reason.FORBIDDEN
-                                        ? refuse(
-                                                "the control plane may not read %s %s on %s. %s"
-                                                        .formatted(
-                                                                kind.kind(), name, site, OLD_ROLES))
-                                        : Future.failedFuture(e))
-                // One message for both cases, so that a plan cannot find out which Secrets exist.
-                .compose(
-                        found ->
-                                found.<JsonNode>map(KubernetesJson::tree)
-                                        .filter(
-                                                object ->
-                                                        HookJob.consents(
-                                                                object, tenant.name(), plan))
-                                        .map(Future::succeededFuture)
-                                        .orElseGet(
-                                                () ->
-                                                        refuse(
-                                                                "%s has no %s %s that consents to this plan. Have its owner annotate it with %s=%s/%s"
-                                                                        .formatted(
-                                                                                site,
-                                                                                kind.kind(),
-                                                                                name,
-                                                                                ApiGroups.HOOK_FOR,
-                                                                                tenant.name(),
-                                                                                plan))));
-    }
+  private static <T> Future<T> refuse(String why) {
+    return Future.failedFuture(new KubernetesFailure(Reason.INVALID, 0, why));
+  }
 
-    private static <T> Future<T> refuse(String why) {
-        return Future.failedFuture(new KubernetesFailure(Reason.INVALID, 0, why));
-    }
-
-    Future<?> start(Run run, RunEffect.StartHook start) {
-        RecoveryPlanSpec.Step hook = start.hook();
-        HookJob job = new HookJob(run, start);
-        Future<Optional<ObjectNode>> manifest =
-                hook.probe() != null
-                        ? address(run, start)
-                                .map(
-                                        found ->
-                                                found.map(
-                                                        address ->
-                                                                job.probe(
-                                                                        platform(start.site()),
-                                                                        address)))
-                        : consenting(String.valueOf(run.spec().plan()), hook, start.site())
-                                .map(
-                                        object ->
-                                                Optional.of(
-                                                        hook.job() != null
-                                                                ? job.of(object)
-                                                                : job.webhook(
-                                                                        platform(start.site()))));
-        return manifest.compose(
-                made ->
-                        made.isEmpty() || !services.runtime().isActive()
-                                ? Future.succeededFuture()
-                                : cluster(start.site())
-                                        .create(ResourceKind.JOB, KubernetesJson.object(made.get()))
-                                        .mapEmpty());
-    }
-
-    /** The address of a probe's VM, or of its copy in a test; empty until it has one. */
-    private Future<Optional<String>> address(Run run, RunEffect.StartHook start) {
-        Optional<String> objection = unread().objection(start.hook(), start.site(), run.plan());
-        if (objection.isPresent()) {
-            return refuse(objection.get());
-        }
-        SiteObjectName vm = Hook.object(start.hook());
-        String name = run.isTest() ? run.copyNames(vm.namespace()).of(vm.name()) : vm.name();
-        return cluster(start.site())
-                .list(
-                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                        SiteObjectName.parse(start.job()).namespace(),
-                        null)
+  Future<?> start(Run run, RunEffect.StartHook start) {
+    RecoveryPlanSpec.Step hook = start.hook();
+    HookJob job = new HookJob(run, start);
+    Future<Optional<ObjectNode>> manifest =
+        hook.probe() != null
+            ? address(run, start)
+                .map(found -> found.map(address -> job.probe(platform(start.site()), address)))
+            : consenting(String.valueOf(run.spec().plan()), hook, start.site())
                 .map(
-                        all ->
-                                all.stream()
-                                        .filter(
-                                                instance ->
-                                                        instance.getMetadata()
-                                                                .getName()
-                                                                .equals(name))
-                                        .map(
-                                                instance ->
-                                                        KubernetesJson.tree(instance)
-                                                                .at(
-                                                                        "/status/interfaces/0/ipAddress")
-                                                                .asText())
-                                        .filter(address -> !address.isEmpty())
-                                        .findFirst());
-    }
+                    object ->
+                        Optional.of(
+                            hook.job() != null
+                                ? job.of(object)
+                                : job.webhook(platform(start.site()))));
+    return manifest.compose(
+        made ->
+            made.isEmpty() || !services.runtime().isActive()
+                ? Future.succeededFuture()
+                : cluster(start.site())
+                    .create(ResourceKind.JOB, KubernetesJson.object(made.get()))
+                    .mapEmpty());
+  }
 
-    private HookJob.Platform platform(ClusterId site) {
-        Granted.Hooks granted = tenant.granted().hooks();
-        return new HookJob.Platform(
-                granted.image().orElse(HookJob.DEFAULT_IMAGE),
-                granted.allowed().stream().map(Object::toString).collect(Collectors.joining(",")),
-                services.view().list(site.name(), ResourceKind.NODE, "").values().stream()
-                        .anyMatch(
-                                fact ->
-                                        fact instanceof NodeFact node
-                                                && node.labels() != null
-                                                && node.labels().containsKey(OPENSHIFT)));
+  /** The address of a probe's VM, or of its copy in a test; empty until it has one. */
+  private Future<Optional<String>> address(Run run, RunEffect.StartHook start) {
+    Optional<String> objection = unread().objection(start.hook(), start.site(), run.plan());
+    if (objection.isPresent()) {
+      return refuse(objection.get());
     }
+    SiteObjectName vm = Hook.object(start.hook());
+    String name = run.isTest() ? run.copyNames(vm.namespace()).of(vm.name()) : vm.name();
+    return cluster(start.site())
+        .list(
+            ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+            SiteObjectName.parse(start.job()).namespace(),
+            null)
+        .map(
+            all ->
+                all.stream()
+                    .filter(instance -> instance.getMetadata().getName().equals(name))
+                    .map(
+                        instance ->
+                            KubernetesJson.tree(instance)
+                                .at("/status/interfaces/0/ipAddress")
+                                .asText())
+                    .filter(address -> !address.isEmpty())
+                    .findFirst());
+  }
 
-    Future<?> stop(RunEffect.StopHook stop) {
-        SiteObjectName job = SiteObjectName.parse(stop.job());
-        return cluster(stop.site())
-                .patch(
-                        ResourceKind.JOB,
-                        job.namespace(),
-                        job.name(),
-                        JsonPatch.create()
-                                .test("/metadata/uid", stop.uid())
-                                .add("/spec/activeDeadlineSeconds", HookJob.STOP_DEADLINE_SECONDS));
-    }
+  private HookJob.Platform platform(ClusterId site) {
+    Granted.Hooks granted = tenant.granted().hooks();
+    return new HookJob.Platform(
+        granted.image().orElse(HookJob.DEFAULT_IMAGE),
+        granted.allowed().stream().map(Object::toString).collect(Collectors.joining(",")),
+        services.view().list(site.name(), ResourceKind.NODE, "").values().stream()
+            .anyMatch(
+                fact ->
+                    fact instanceof NodeFact node
+                        && node.labels() != null
+                        && node.labels().containsKey(OPENSHIFT)));
+  }
 
-    /** The Jobs of the hooks that are running. One that cannot be read has no entry. */
-    Map<String, HookState> read(Run run) {
-        Map<String, HookState> jobs = new HashMap<>();
-        run.runningHooks()
-                .forEach(
-                        (job, site) -> {
-                            SiteObjectName name = SiteObjectName.parse(job);
-                            // An emergency run may name any namespace. Its hook is refused when it
-                            // starts.
-                            if (!tenant.ownsNamespace(name.namespace())
-                                    && !(run.isTest()
-                                            && name.namespace().equals(run.testNamespace()))) {
-                                jobs.put(job, new HookState.Missing());
-                            } else if (!RunObserver.isUnreachable(services, site)) {
-                                read(cluster(site), name).ifPresent(state -> jobs.put(job, state));
-                            }
-                        });
-        return jobs;
-    }
+  Future<?> stop(RunEffect.StopHook stop) {
+    SiteObjectName job = SiteObjectName.parse(stop.job());
+    return cluster(stop.site())
+        .patch(
+            ResourceKind.JOB,
+            job.namespace(),
+            job.name(),
+            JsonPatch.create()
+                .test("/metadata/uid", stop.uid())
+                .add("/spec/activeDeadlineSeconds", HookJob.STOP_DEADLINE_SECONDS));
+  }
 
-    private static Optional<HookState> read(KubernetesApi cluster, SiteObjectName name) {
-        try {
-            var job = await(cluster.get(ResourceKind.JOB, name.namespace(), name.name()));
-            if (job.isEmpty()) {
-                return Optional.of(new HookState.Missing());
-            }
-            List<JsonNode> pods =
-                    await(
-                                    cluster.list(
-                                            ResourceKind.POD,
-                                            name.namespace(),
-                                            "job-name=" + name.name()))
-                            .stream()
-                            .<JsonNode>map(KubernetesJson::tree)
-                            .toList();
-            return Optional.of(HookState.of(KubernetesJson.tree(job.get()), pods));
-        } catch (KubernetesFailure failure) {
-            return failure.reason() == Reason.FORBIDDEN
-                    ? Optional.of(new HookState.Missing())
-                    : Optional.empty();
-        }
-    }
+  /** The Jobs of the hooks that are running. One that cannot be read has no entry. */
+  Map<String, HookState> read(Run run) {
+    Map<String, HookState> jobs = new HashMap<>();
+    run.runningHooks()
+        .forEach(
+            (job, site) -> {
+              SiteObjectName name = SiteObjectName.parse(job);
+              // An emergency run may name any namespace. Its hook is refused when it
+              // starts.
+              if (!tenant.ownsNamespace(name.namespace())
+                  && !(run.isTest() && name.namespace().equals(run.testNamespace()))) {
+                jobs.put(job, new HookState.Missing());
+              } else if (!RunObserver.isUnreachable(services, site)) {
+                read(cluster(site), name).ifPresent(state -> jobs.put(job, state));
+              }
+            });
+    return jobs;
+  }
 
-    private KubernetesApi cluster(ClusterId site) {
-        return services.ports().cluster(site.name());
+  private static Optional<HookState> read(KubernetesApi cluster, SiteObjectName name) {
+    try {
+      var job = await(cluster.get(ResourceKind.JOB, name.namespace(), name.name()));
+      if (job.isEmpty()) {
+        return Optional.of(new HookState.Missing());
+      }
+      List<JsonNode> pods =
+          await(cluster.list(ResourceKind.POD, name.namespace(), "job-name=" + name.name()))
+              .stream()
+              .<JsonNode>map(KubernetesJson::tree)
+              .toList();
+      return Optional.of(HookState.of(KubernetesJson.tree(job.get()), pods));
+    } catch (KubernetesFailure failure) {
+      return failure.reason() == Reason.FORBIDDEN
+          ? Optional.of(new HookState.Missing())
+          : Optional.empty();
     }
+  }
+
+  private KubernetesApi cluster(ClusterId site) {
+    return services.ports().cluster(site.name());
+  }
 }

@@ -17,37 +17,37 @@ import java.util.Objects;
 /** Finds the test VMs that a failover of their group would remove. */
 final class KeptTests {
 
-    /** By {@code <namespace>/<name>} of the group, each as "namespace N on CLUSTER". */
-    static Map<String, List<String>> locations(DeploymentServices services) {
+  /** By {@code <namespace>/<name>} of the group, each as "namespace N on CLUSTER". */
+  static Map<String, List<String>> locations(DeploymentServices services) {
 
-        Map<String, List<String>> locations = new HashMap<>();
-        for (var test : services.store(TypedKind.TEST_FAILOVER).cachedEverywhere()) {
-            if (test.readableStatus().filter(KeptTests::hasCopies).isPresent()) {
-                String group = Objects.requireNonNullElse(test.status().group(), "");
-                // An object in one namespace must not speak for a group in another.
-                if (test.ref().cluster().equals(FactKey.QUORUM)
-                        || group.startsWith(test.ref().namespace() + "/")) {
-                    locations.computeIfAbsent(group, _ -> new ArrayList<>()).add(location(test));
-                }
-            }
+    Map<String, List<String>> locations = new HashMap<>();
+    for (var test : services.store(TypedKind.TEST_FAILOVER).cachedEverywhere()) {
+      if (test.readableStatus().filter(KeptTests::hasCopies).isPresent()) {
+        String group = Objects.requireNonNullElse(test.status().group(), "");
+        // An object in one namespace must not speak for a group in another.
+        if (test.ref().cluster().equals(FactKey.QUORUM)
+            || group.startsWith(test.ref().namespace() + "/")) {
+          locations.computeIfAbsent(group, _ -> new ArrayList<>()).add(location(test));
         }
-        locations.values().forEach(list -> list.sort(null));
-        return locations;
+      }
     }
+    locations.values().forEach(list -> list.sort(null));
+    return locations;
+  }
 
-    private static boolean hasCopies(TestFailoverStatus status) {
-        return status.cluster() != null
-                && status.removedAt() == null
-                && !TestFailoverPolicy.CLEANING.equals(status.phase());
-    }
+  private static boolean hasCopies(TestFailoverStatus status) {
+    return status.cluster() != null
+        && status.removedAt() == null
+        && !TestFailoverPolicy.CLEANING.equals(status.phase());
+  }
 
-    private static String location(TypedResource<TestFailoverSpec, TestFailoverStatus> test) {
-        String namespace =
-                test.readableSpec()
-                        .map(TestFailoverSpec::testNamespace)
-                        .orElse(CloneNames.DEFAULT_NAMESPACE);
-        return "namespace %s on %s".formatted(namespace, test.status().cluster());
-    }
+  private static String location(TypedResource<TestFailoverSpec, TestFailoverStatus> test) {
+    String namespace =
+        test.readableSpec()
+            .map(TestFailoverSpec::testNamespace)
+            .orElse(CloneNames.DEFAULT_NAMESPACE);
+    return "namespace %s on %s".formatted(namespace, test.status().cluster());
+  }
 
-    private KeptTests() {}
+  private KeptTests() {}
 }

@@ -26,62 +26,63 @@ import java.util.Optional;
 /** Copies measured data loss into finished runs, which are kept for longer than their Failovers. */
 public final class MeasuredLosses implements Capability {
 
-    private final TenantRuntime runtime;
-    private final ResourceStore<FailoverSpec, FailoverStatus> failovers;
-    private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
-    private final ReconcileQueue<String> queue;
+  private final TenantRuntime runtime;
+  private final ResourceStore<FailoverSpec, FailoverStatus> failovers;
+  private final ResourceStore<RecoveryRunSpec, RecoveryRunStatus> runs;
+  private final ReconcileQueue<String> queue;
 
-    public MeasuredLosses(DeploymentServices services) {
-        this.runtime = services.runtime();
-        this.failovers = services.store(TypedKind.FAILOVER);
-        this.runs = services.store(TypedKind.RECOVERY_RUN);
-        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
-    }
+  public MeasuredLosses(DeploymentServices services) {
+    this.runtime = services.runtime();
+    this.failovers = services.store(TypedKind.FAILOVER);
+    this.runs = services.store(TypedKind.RECOVERY_RUN);
+    this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
+  }
 
-    @Override
-    public void changed(ChangeBatch batch) {
-        boolean measured = batch.everything();
-        for (Change change : batch.changes()) {
-            if (change instanceof Change.Operation(var name, _)) {
-                measured |=
-                        failovers
-                                .cached(name)
-                                .map(TypedResource::fact)
-                                .filter(MeasuredLossPolicy::isMeasured)
-                                .isPresent();
-            } else if (change instanceof Change.Resource run && run.is(ResourceKind.RECOVERY_RUN)) {
-                runs.cached(run.object().name()).ifPresent(this::enqueue);
-            }
-        }
-        if (measured) {
-            runs.cached().forEach(this::enqueue);
-        }
+  @Override
+  public void changed(ChangeBatch batch) {
+    boolean measured = batch.everything();
+    for (Change change : batch.changes()) {
+      if (change instanceof Change.Operation(var name, _)) {
+        measured |=
+            failovers
+                .cached(name)
+                .map(TypedResource::fact)
+                .filter(MeasuredLossPolicy::isMeasured)
+                .isPresent();
+      } else if (change instanceof Change.Resource run && run.is(ResourceKind.RECOVERY_RUN)) {
+        runs.cached(run.object().name()).ifPresent(this::enqueue);
+      }
     }
+    if (measured) {
+      runs.cached().forEach(this::enqueue);
+    }
+  }
 
-    /** Reads the JSON, so that the runs of past years are not all parsed. */
-    private void enqueue(TypedResource<?, ?> run) {
-        JsonNode status = run.fact().status();
-        if (status.has("state")
-                && status.path("outcomes")
-                                .valueStream()
-                                .mapToInt(group -> group.path("lossyFailovers").size())
-                                .sum()
-                        > status.path("measuredLosses").size()) {
-            queue.enqueue(run.name());
-        }
+  /** Reads the JSON, so that the runs of past years are not all parsed. */
+  private void enqueue(TypedResource<?, ?> run) {
+    JsonNode status = run.fact().status();
+    if (status.has("state")
+        && status
+                .path("outcomes")
+                .valueStream()
+                .mapToInt(group -> group.path("lossyFailovers").size())
+                .sum()
+            > status.path("measuredLosses").size()) {
+      queue.enqueue(run.name());
     }
+  }
 
-    private Optional<Instant> reconcile(String name) {
-        var run = runs.cached(name);
-        if (runtime.isActive() && run.isPresent()) {
-            Map<String, CustomResourceFact> measured = new HashMap<>();
-            failovers.cached().stream()
-                    .map(TypedResource::fact)
-                    .filter(MeasuredLossPolicy::isMeasured)
-                    .forEach(failover -> measured.put(failover.meta().uid(), failover));
-            MeasuredLossPolicy.next(run.get().status(), measured)
-                    .ifPresent(next -> runs.writeStatus(run.get(), next));
-        }
-        return Optional.empty();
+  private Optional<Instant> reconcile(String name) {
+    var run = runs.cached(name);
+    if (runtime.isActive() && run.isPresent()) {
+      Map<String, CustomResourceFact> measured = new HashMap<>();
+      failovers.cached().stream()
+          .map(TypedResource::fact)
+          .filter(MeasuredLossPolicy::isMeasured)
+          .forEach(failover -> measured.put(failover.meta().uid(), failover));
+      MeasuredLossPolicy.next(run.get().status(), measured)
+          .ifPresent(next -> runs.writeStatus(run.get(), next));
     }
+    return Optional.empty();
+  }
 }

@@ -18,71 +18,60 @@ import java.util.List;
 /** Reads a run's target, and what the run's VMs need of it. */
 record TargetRoom(DeploymentServices services, Run run) {
 
-    /** Includes the VMs that the run may suspend. */
-    Room read() {
-        Usage usage = usage();
-        RecoveryPlanSpec.Suspend allowed = run.plan().suspend();
-        if (allowed == null || run.isTest()) {
-            return room(usage);
-        }
-        try {
-            return room(
-                    usage.withSuspendable(
-                            new Suspensions(services, run, run.target())
-                                    .offered(allowed.namespaces()).stream()
-                                            .map(SiteObjectName::toString)
-                                            .toList()));
-        } catch (KubernetesFailure failure) {
-            // Any of the pods might have made room.
-            return room(
-                    usage.withoutPods("the VMs to suspend cannot be read: " + failure.message()));
-        }
+  /** Includes the VMs that the run may suspend. */
+  Room read() {
+    Usage usage = usage();
+    RecoveryPlanSpec.Suspend allowed = run.plan().suspend();
+    if (allowed == null || run.isTest()) {
+      return room(usage);
     }
+    try {
+      return room(
+          usage.withSuspendable(
+              new Suspensions(services, run, run.target())
+                  .offered(allowed.namespaces()).stream().map(SiteObjectName::toString).toList()));
+    } catch (KubernetesFailure failure) {
+      // Any of the pods might have made room.
+      return room(usage.withoutPods("the VMs to suspend cannot be read: " + failure.message()));
+    }
+  }
 
-    /** Counts on no other VMs to stop than those that the run has chosen. */
-    Room readAgain() {
-        return room(usage().withSuspendable(run.suspended()));
-    }
+  /** Counts on no other VMs to stop than those that the run has chosen. */
+  Room readAgain() {
+    return room(usage().withSuspendable(run.suspended()));
+  }
 
-    /** The copies of a test run in a namespace of their own. */
-    private Usage usage() {
-        SiteUsage target = new SiteUsage(services.ports(), run.target());
-        var pods = target.pods();
-        var quotas =
-                target.quotas(
-                        run.isTest()
-                                ? List.of()
-                                : run.groups().stream()
-                                        .map(GroupId::namespace)
-                                        .distinct()
-                                        .toList());
-        return await(pods).withQuotas(await(quotas));
-    }
+  /** The copies of a test run in a namespace of their own. */
+  private Usage usage() {
+    SiteUsage target = new SiteUsage(services.ports(), run.target());
+    var pods = target.pods();
+    var quotas =
+        target.quotas(
+            run.isTest()
+                ? List.of()
+                : run.groups().stream().map(GroupId::namespace).distinct().toList());
+    return await(pods).withQuotas(await(quotas));
+  }
 
-    private Room room(Usage usage) {
-        return new Room(
-                services.views().nodes(run.target()),
-                usage,
-                run.plan().stages().stream().map(this::demands).toList());
-    }
+  private Room room(Usage usage) {
+    return new Room(
+        services.views().nodes(run.target()),
+        usage,
+        run.plan().stages().stream().map(this::demands).toList());
+  }
 
-    private List<Demand> demands(RecoveryPlanSpec.Stage stage) {
-        return stage.namedGroups().stream()
-                .map(group -> new GroupId(group.namespace(), group.name()))
-                .map(
-                        group ->
-                                services.views()
-                                        .observe(
-                                                group,
-                                                services.runtime().instanceId(),
-                                                services.runtime().now()))
-                .map(GroupFit::new)
-                .flatMap(
-                        group ->
-                                (run.isTest()
-                                                ? group.all(run.target())
-                                                : group.starting(run.target()))
-                                        .stream())
-                .toList();
-    }
+  private List<Demand> demands(RecoveryPlanSpec.Stage stage) {
+    return stage.namedGroups().stream()
+        .map(group -> new GroupId(group.namespace(), group.name()))
+        .map(
+            group ->
+                services
+                    .views()
+                    .observe(group, services.runtime().instanceId(), services.runtime().now()))
+        .map(GroupFit::new)
+        .flatMap(
+            group ->
+                (run.isTest() ? group.all(run.target()) : group.starting(run.target())).stream())
+        .toList();
+  }
 }

@@ -32,149 +32,143 @@ import java.util.TreeSet;
 /** Collects the facts that decide whether a VM can be protected. */
 final class EligibilityFacts {
 
-    private final Ports ports;
-    private final Tenant tenant;
-    private final TenantView view;
+  private final Ports ports;
+  private final Tenant tenant;
+  private final TenantView view;
 
-    EligibilityFacts(Ports ports, TenantView view) {
-        this.ports = ports;
-        this.tenant = ports.tenant();
-        this.view = view;
-    }
+  EligibilityFacts(Ports ports, TenantView view) {
+    this.ports = ports;
+    this.tenant = ports.tenant();
+    this.view = view;
+  }
 
-    /** All policies, with the clusters named as in the ProtectionZone. */
-    List<Policy> policies() {
-        List<Policy> policies = new ArrayList<>();
-        for (var policy :
-                view.resources(
-                        TypedKind.DRBD_REPLICATION_POLICY, FactKey.QUORUM, tenant.namespace())) {
-            if (!policy.meta().deleting() && policy.readableSpec().isPresent()) {
-                policies.add(new Policy(policy.name(), canonical(policy.spec())));
-            }
-        }
-        return policies;
+  /** All policies, with the clusters named as in the ProtectionZone. */
+  List<Policy> policies() {
+    List<Policy> policies = new ArrayList<>();
+    for (var policy :
+        view.resources(TypedKind.DRBD_REPLICATION_POLICY, FactKey.QUORUM, tenant.namespace())) {
+      if (!policy.meta().deleting() && policy.readableSpec().isPresent()) {
+        policies.add(new Policy(policy.name(), canonical(policy.spec())));
+      }
     }
+    return policies;
+  }
 
-    private DrbdReplicationPolicySpec canonical(DrbdReplicationPolicySpec spec) {
-        return new DrbdReplicationPolicySpec(
-                spec.drbdProtocol(),
-                spec.storageClassMappings(),
-                canonical(spec.primaryCluster()),
-                canonical(spec.drCluster()));
-    }
+  private DrbdReplicationPolicySpec canonical(DrbdReplicationPolicySpec spec) {
+    return new DrbdReplicationPolicySpec(
+        spec.drbdProtocol(),
+        spec.storageClassMappings(),
+        canonical(spec.primaryCluster()),
+        canonical(spec.drCluster()));
+  }
 
-    private Site canonical(Site site) {
-        return new Site(tenant.siteOf(site.name()).orElse(site.name()), site.replicationEndpoint());
-    }
+  private Site canonical(Site site) {
+    return new Site(tenant.siteOf(site.name()).orElse(site.name()), site.replicationEndpoint());
+  }
 
-    Eligibility.Result validate(ObservedRequest request, List<ObservedRequest> all) {
-        if (request.hasLostItsStatus()) {
-            String fault =
-                    "this request was restored from a backup without its status, so VM %s may already be protected. If its disks are not replicated, create a new ProtectionRequest"
-                            .formatted(request.spec().vmName());
-            return new Eligibility.Result(List.of(fault), Map.of());
-        }
-        // The other request may have replaced the disks, so further checks would be misleading.
-        return all.stream()
-                .filter(request::yieldsTo)
-                .findFirst()
-                .map(
-                        other ->
-                                "ProtectionRequest %s already protects VM %s; delete one of the two requests"
-                                        .formatted(other.name(), request.spec().vmName()))
-                .map(fault -> new Eligibility.Result(List.of(fault), Map.of()))
-                .orElseGet(() -> Eligibility.of(subject(request), policies()));
+  Eligibility.Result validate(ObservedRequest request, List<ObservedRequest> all) {
+    if (request.hasLostItsStatus()) {
+      String fault =
+          "this request was restored from a backup without its status, so VM %s may already be protected. If its disks are not replicated, create a new ProtectionRequest"
+              .formatted(request.spec().vmName());
+      return new Eligibility.Result(List.of(fault), Map.of());
     }
+    // The other request may have replaced the disks, so further checks would be misleading.
+    return all.stream()
+        .filter(request::yieldsTo)
+        .findFirst()
+        .map(
+            other ->
+                "ProtectionRequest %s already protects VM %s; delete one of the two requests"
+                    .formatted(other.name(), request.spec().vmName()))
+        .map(fault -> new Eligibility.Result(List.of(fault), Map.of()))
+        .orElseGet(() -> Eligibility.of(subject(request), policies()));
+  }
 
-    private Subject subject(ObservedRequest request) {
-        String namespace = request.spec().vmNamespace();
-        Optional<String> source = tenant.siteOf(request.spec().sourceCluster());
-        String target =
-                source.filter(tenant.dr()::equals).isPresent() ? tenant.primary() : tenant.dr();
-        boolean ours = tenant.ownsNamespace(namespace);
-        Optional<JsonNode> vm =
-                source.filter(_ -> ours)
-                        .flatMap(
-                                s ->
-                                        await(
-                                                ports.cluster(s)
-                                                        .get(
-                                                                ResourceKind.VIRTUAL_MACHINE,
-                                                                namespace,
-                                                                request.spec().vmName())))
-                        .map(KubernetesJson::tree);
-        Map<String, Eligibility.Pvc> claims = new LinkedHashMap<>();
-        if (vm.isPresent()) {
-            Set<String> names =
-                    new TreeSet<>(
-                            view.stateDisks(
-                                    source.orElseThrow(), namespace, request.spec().vmName()));
-            vm.get()
-                    .at("/spec/template/spec/volumes")
-                    .forEach(volume -> names.add(DefinitionCopy.claimOf(volume)));
-            names.remove("");
-            for (String name : names) {
-                pvc(source.orElseThrow(), request, name).ifPresent(c -> claims.put(name, c));
-            }
-        }
-        return new Subject(
-                request.spec(),
-                source,
-                target,
-                ours,
-                groupConflict(request, vm),
-                vm,
-                claims,
-                view.list(target, ResourceKind.STORAGE_CLASS, "").keySet());
+  private Subject subject(ObservedRequest request) {
+    String namespace = request.spec().vmNamespace();
+    Optional<String> source = tenant.siteOf(request.spec().sourceCluster());
+    String target = source.filter(tenant.dr()::equals).isPresent() ? tenant.primary() : tenant.dr();
+    boolean ours = tenant.ownsNamespace(namespace);
+    Optional<JsonNode> vm =
+        source
+            .filter(_ -> ours)
+            .flatMap(
+                s ->
+                    await(
+                        ports
+                            .cluster(s)
+                            .get(ResourceKind.VIRTUAL_MACHINE, namespace, request.spec().vmName())))
+            .map(KubernetesJson::tree);
+    Map<String, Eligibility.Pvc> claims = new LinkedHashMap<>();
+    if (vm.isPresent()) {
+      Set<String> names =
+          new TreeSet<>(view.stateDisks(source.orElseThrow(), namespace, request.spec().vmName()));
+      vm.get()
+          .at("/spec/template/spec/volumes")
+          .forEach(volume -> names.add(DefinitionCopy.claimOf(volume)));
+      names.remove("");
+      for (String name : names) {
+        pvc(source.orElseThrow(), request, name).ifPresent(c -> claims.put(name, c));
+      }
     }
+    return new Subject(
+        request.spec(),
+        source,
+        target,
+        ours,
+        groupConflict(request, vm),
+        vm,
+        claims,
+        view.list(target, ResourceKind.STORAGE_CLASS, "").keySet());
+  }
 
-    private Optional<Eligibility.Pvc> pvc(String cluster, ObservedRequest request, String name) {
-        String namespace = request.spec().vmNamespace();
-        KubernetesApi api = ports.cluster(cluster);
-        return await(api.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, name))
-                .map(KubernetesJson::tree)
-                .map(
-                        pvc ->
-                                new Eligibility.Pvc(
-                                        pvc.at("/status/phase").asText("Pending"),
-                                        pvc.at("/spec/storageClassName").asText(null),
-                                        pvc.at("/spec/volumeMode").asText("Filesystem"),
-                                        bytes(pvc),
-                                        view.stateDisks(cluster, namespace, request.spec().vmName())
-                                                .contains(name),
-                                        otherUser(cluster, request, name)));
-    }
+  private Optional<Eligibility.Pvc> pvc(String cluster, ObservedRequest request, String name) {
+    String namespace = request.spec().vmNamespace();
+    KubernetesApi api = ports.cluster(cluster);
+    return await(api.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, name))
+        .map(KubernetesJson::tree)
+        .map(
+            pvc ->
+                new Eligibility.Pvc(
+                    pvc.at("/status/phase").asText("Pending"),
+                    pvc.at("/spec/storageClassName").asText(null),
+                    pvc.at("/spec/volumeMode").asText("Filesystem"),
+                    bytes(pvc),
+                    view.stateDisks(cluster, namespace, request.spec().vmName()).contains(name),
+                    otherUser(cluster, request, name)));
+  }
 
-    private static long bytes(JsonNode pvc) {
-        String size =
-                pvc.at("/status/capacity/storage")
-                        .asText(pvc.at("/spec/resources/requests/storage").asText("1Gi"));
-        return Quantity.getAmountInBytes(new Quantity(size)).longValue();
-    }
+  private static long bytes(JsonNode pvc) {
+    String size =
+        pvc.at("/status/capacity/storage")
+            .asText(pvc.at("/spec/resources/requests/storage").asText("1Gi"));
+    return Quantity.getAmountInBytes(new Quantity(size)).longValue();
+  }
 
-    /** Another VM that writes to the disk. A VM that is off does not count. */
-    private Optional<String> otherUser(String cluster, ObservedRequest request, String pvc) {
-        String namespace = request.spec().vmNamespace();
-        return view.users(cluster, namespace, pvc).stream()
-                .filter(vm -> !vm.equals(request.spec().vmName()))
-                .filter(
-                        vm ->
-                                view.get(
-                                                VirtualMachineInstanceFact.class,
-                                                cluster,
-                                                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                                                namespace,
-                                                vm)
-                                        .isPresent())
-                .findFirst();
-    }
+  /** Another VM that writes to the disk. A VM that is off does not count. */
+  private Optional<String> otherUser(String cluster, ObservedRequest request, String pvc) {
+    String namespace = request.spec().vmNamespace();
+    return view.users(cluster, namespace, pvc).stream()
+        .filter(vm -> !vm.equals(request.spec().vmName()))
+        .filter(
+            vm ->
+                view.get(
+                        VirtualMachineInstanceFact.class,
+                        cluster,
+                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                        namespace,
+                        vm)
+                    .isPresent())
+        .findFirst();
+  }
 
-    private static Optional<String> groupConflict(ObservedRequest request, Optional<JsonNode> vm) {
-        return vm.map(v -> v.at("/metadata/annotations").path(ApiGroups.CLAIM).asText())
-                .flatMap(FencingToken::parse)
-                .map(
-                        pvc ->
-                                "VM %s belongs to protection group %s, so its disks cannot be replaced; remove it from the group first"
-                                        .formatted(request.spec().vmName(), pvc.group()));
-    }
+  private static Optional<String> groupConflict(ObservedRequest request, Optional<JsonNode> vm) {
+    return vm.map(v -> v.at("/metadata/annotations").path(ApiGroups.CLAIM).asText())
+        .flatMap(FencingToken::parse)
+        .map(
+            pvc ->
+                "VM %s belongs to protection group %s, so its disks cannot be replaced; remove it from the group first"
+                    .formatted(request.spec().vmName(), pvc.group()));
+  }
 }

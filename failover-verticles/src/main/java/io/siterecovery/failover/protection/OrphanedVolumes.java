@@ -16,41 +16,40 @@ import java.util.List;
  */
 record OrphanedVolumes(Ports ports, TenantView view, RequestList requests, VolumeWrites writes) {
 
-    void delete() {
-        for (String cluster : List.of(ports.tenant().primary(), ports.tenant().dr())) {
-            for (String namespace :
-                    List.copyOf(view.namespaces(cluster, ResourceKind.DRBD_VOLUME))) {
-                for (var volume : view.resources(TypedKind.DRBD_VOLUME, cluster, namespace)) {
-                    if (isOrphaned(namespace, volume.name(), volume.fact())) {
-                        writes.delete(volume);
-                    }
-                }
-            }
+  void delete() {
+    for (String cluster : List.of(ports.tenant().primary(), ports.tenant().dr())) {
+      for (String namespace : List.copyOf(view.namespaces(cluster, ResourceKind.DRBD_VOLUME))) {
+        for (var volume : view.resources(TypedKind.DRBD_VOLUME, cluster, namespace)) {
+          if (isOrphaned(namespace, volume.name(), volume.fact())) {
+            writes.delete(volume);
+          }
         }
+      }
     }
+  }
 
-    private boolean isOrphaned(String namespace, String name, CustomResourceFact volume) {
-        return isOursAndUnused(volume)
-                && !isWanted(requests.cached(), namespace, name)
-                && !isWanted(requests.stored(), namespace, name);
-    }
+  private boolean isOrphaned(String namespace, String name, CustomResourceFact volume) {
+    return isOursAndUnused(volume)
+        && !isWanted(requests.cached(), namespace, name)
+        && !isWanted(requests.stored(), namespace, name);
+  }
 
-    static boolean isOursAndUnused(CustomResourceFact volume) {
-        JsonNode spec = volume.spec();
-        return volume.meta().annotations().containsKey(ApiGroups.ORIGIN_UID)
-                && !volume.meta().annotations().containsKey(ApiGroups.COPY_OF)
-                && !volume.meta().deleting()
-                && volume.meta().generation() == 1
-                // A restore from a backup resets the generation.
-                && !spec.path("cutover").asBoolean()
-                && !spec.has("backingPVC")
-                && (spec.has("sourcePVC") || spec.path("role").asText().equals("Secondary"));
-    }
+  static boolean isOursAndUnused(CustomResourceFact volume) {
+    JsonNode spec = volume.spec();
+    return volume.meta().annotations().containsKey(ApiGroups.ORIGIN_UID)
+        && !volume.meta().annotations().containsKey(ApiGroups.COPY_OF)
+        && !volume.meta().deleting()
+        && volume.meta().generation() == 1
+        // A restore from a backup resets the generation.
+        && !spec.path("cutover").asBoolean()
+        && !spec.has("backingPVC")
+        && (spec.has("sourcePVC") || spec.path("role").asText().equals("Secondary"));
+  }
 
-    private static boolean isWanted(List<ObservedRequest> all, String namespace, String name) {
-        return all.stream()
-                .filter(request -> request.spec().vmNamespace().equals(namespace))
-                .flatMap(request -> ProtectionObserver.disks(request).stream())
-                .anyMatch(disk -> disk.volume().equals(name));
-    }
+  private static boolean isWanted(List<ObservedRequest> all, String namespace, String name) {
+    return all.stream()
+        .filter(request -> request.spec().vmNamespace().equals(namespace))
+        .flatMap(request -> ProtectionObserver.disks(request).stream())
+        .anyMatch(disk -> disk.volume().equals(name));
+  }
 }

@@ -18,51 +18,43 @@ import java.util.Optional;
 /** Lists the ProtectionRequests of a deployment. Those that cannot be read are left out. */
 record RequestList(Ports ports, TenantView view) {
 
-    ResourceStore<ProtectionRequestSpec, ProtectionRequestStatus> store() {
-        return new ResourceStore<>(ports, view, TypedKind.PROTECTION_REQUEST);
-    }
+  ResourceStore<ProtectionRequestSpec, ProtectionRequestStatus> store() {
+    return new ResourceStore<>(ports, view, TypedKind.PROTECTION_REQUEST);
+  }
 
-    List<ObservedRequest> cached() {
-        return store().cached().stream().flatMap(object -> read(object).stream()).toList();
-    }
+  List<ObservedRequest> cached() {
+    return store().cached().stream().flatMap(object -> read(object).stream()).toList();
+  }
 
-    /** Reads the requests from the API server, bypassing the view. */
-    List<ObservedRequest> stored() {
-        return await(
-                        ports.quorum()
-                                .list(
-                                        ResourceKind.PROTECTION_REQUEST,
-                                        ports.tenant().namespace(),
-                                        null))
-                .stream()
-                .map(
-                        object ->
-                                store().typed(
-                                                object.getMetadata().getName(),
-                                                ResponseFacts.customResource(object)))
-                .flatMap(object -> read(object).stream())
-                .toList();
-    }
+  /** Reads the requests from the API server, bypassing the view. */
+  List<ObservedRequest> stored() {
+    return await(
+            ports.quorum().list(ResourceKind.PROTECTION_REQUEST, ports.tenant().namespace(), null))
+        .stream()
+        .map(
+            object ->
+                store().typed(object.getMetadata().getName(), ResponseFacts.customResource(object)))
+        .flatMap(object -> read(object).stream())
+        .toList();
+  }
 
-    static Optional<ObservedRequest> read(
-            TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> object) {
-        try {
-            return Optional.of(ObservedRequest.of(object));
-        } catch (MalformedResource unreadable) {
-            return Optional.empty();
-        }
+  static Optional<ObservedRequest> read(
+      TypedResource<ProtectionRequestSpec, ProtectionRequestStatus> object) {
+    try {
+      return Optional.of(ObservedRequest.of(object));
+    } catch (MalformedResource unreadable) {
+      return Optional.empty();
     }
+  }
 
-    /** Whether the API server still has the request as the view shows it. */
-    boolean isCurrent(ObservedRequest request) {
-        return await(
-                        ports.quorum()
-                                .get(
-                                        ResourceKind.PROTECTION_REQUEST,
-                                        ports.tenant().namespace(),
-                                        request.name()))
-                .map(stored -> stored.getMetadata().getResourceVersion())
-                .filter(request.fact().meta().resourceVersion()::equals)
-                .isPresent();
-    }
+  /** Whether the API server still has the request as the view shows it. */
+  boolean isCurrent(ObservedRequest request) {
+    return await(
+            ports
+                .quorum()
+                .get(ResourceKind.PROTECTION_REQUEST, ports.tenant().namespace(), request.name()))
+        .map(stored -> stored.getMetadata().getResourceVersion())
+        .filter(request.fact().meta().resourceVersion()::equals)
+        .isPresent();
+  }
 }

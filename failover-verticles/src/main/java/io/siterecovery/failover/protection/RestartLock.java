@@ -10,26 +10,26 @@ import java.util.function.BooleanSupplier;
  */
 final class RestartLock {
 
-    private boolean held;
+  private boolean held;
 
-    /**
-     * @param isFree whether no other VM is stopped, according to the stored requests
-     * @param store stores the decision
-     * @return false if the caller must retry later
-     */
-    boolean tryStore(BooleanSupplier isFree, Runnable store) {
-        if (held) {
-            return false;
-        }
-        held = true;
-        try {
-            boolean free = isFree.getAsBoolean();
-            if (free) {
-                store.run();
-            }
-            return free;
-        } finally {
-            held = false;
-        }
+  /**
+   * @param isFree whether no other VM is stopped, according to the stored requests
+   * @param store stores the decision
+   * @return false if the caller must retry later
+   */
+  boolean tryStore(BooleanSupplier isFree, Runnable store) {
+    if (held) {
+      return false;
     }
+    held = true;
+    try {
+      boolean free = isFree.getAsBoolean();
+      if (free) {
+        store.run();
+      }
+      return free;
+    } finally {
+      held = false;
+    }
+  }
 }

@@ -13,28 +13,27 @@ import java.util.Optional;
  */
 final class SyncRateEstimator {
 
-    private static final Duration MIN_SAMPLE_TIME = Duration.ofSeconds(5);
+  private static final Duration MIN_SAMPLE_TIME = Duration.ofSeconds(5);
 
-    private record Sample(Instant at, long left) {}
+  private record Sample(Instant at, long left) {}
 
-    private final Map<String, Sample> first = new HashMap<>();
+  private final Map<String, Sample> first = new HashMap<>();
 
-    Optional<Duration> timeLeft(String request, InitialSyncProgress progress, Instant now) {
-        if (progress.left() == 0) {
-            first.remove(request);
-            return Optional.empty();
-        }
-        Sample since = first.computeIfAbsent(request, _ -> new Sample(now, progress.left()));
-        long copied = since.left() - progress.left();
-        Duration taken = Duration.between(since.at(), now);
-        return copied <= 0 || taken.compareTo(MIN_SAMPLE_TIME) < 0
-                ? Optional.empty()
-                : Optional.of(
-                        Duration.ofSeconds(
-                                (long) ((double) progress.left() / copied * taken.toSeconds())));
+  Optional<Duration> timeLeft(String request, InitialSyncProgress progress, Instant now) {
+    if (progress.left() == 0) {
+      first.remove(request);
+      return Optional.empty();
     }
+    Sample since = first.computeIfAbsent(request, _ -> new Sample(now, progress.left()));
+    long copied = since.left() - progress.left();
+    Duration taken = Duration.between(since.at(), now);
+    return copied <= 0 || taken.compareTo(MIN_SAMPLE_TIME) < 0
+        ? Optional.empty()
+        : Optional.of(
+            Duration.ofSeconds((long) ((double) progress.left() / copied * taken.toSeconds())));
+  }
 
-    void forget(String request) {
-        first.remove(request);
-    }
+  void forget(String request) {
+    first.remove(request);
+  }
 }

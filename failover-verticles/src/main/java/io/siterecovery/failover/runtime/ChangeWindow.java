@@ -12,14 +12,14 @@ import java.time.Duration;
  */
 public final class ChangeWindow {
 
-    private static final int MAX_VMS_WITHOUT_WINDOW = 25;
-    private static final Duration PER_VM = Duration.ofNanos(500_000);
-    private static final Duration MAX_WINDOW = Duration.ofMillis(500);
+  private static final int MAX_VMS_WITHOUT_WINDOW = 25;
+  private static final Duration PER_VM = Duration.ofNanos(500_000);
+  private static final Duration MAX_WINDOW = Duration.ofMillis(500);
 
-    public static Duration of(int vms) {
-        Duration window = PER_VM.multipliedBy(Math.max(0, vms - MAX_VMS_WITHOUT_WINDOW));
-        return window.compareTo(MAX_WINDOW) < 0 ? window : MAX_WINDOW;
-    }
+  public static Duration of(int vms) {
+    Duration window = PER_VM.multipliedBy(Math.max(0, vms - MAX_VMS_WITHOUT_WINDOW));
+    return window.compareTo(MAX_WINDOW) < 0 ? window : MAX_WINDOW;
+  }
 
-    private ChangeWindow() {}
+  private ChangeWindow() {}
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 /** Increments the counter metrics of one deployment. */
 public interface Counters {
 
-    Counters NONE = (_, _) -> {};
+  Counters NONE = (_, _) -> {};
 
-    void count(Metric metric, Map<Label, String> labels);
+  void count(Metric metric, Map<Label, String> labels);
 }

@@ -9,36 +9,36 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Debouncer {
 
-    private final TenantExecutor executor;
-    private final Runnable task;
-    private TenantExecutor.@Nullable Timer timer;
-    private boolean closed;
+  private final TenantExecutor executor;
+  private final Runnable task;
+  private TenantExecutor.@Nullable Timer timer;
+  private boolean closed;
 
-    Debouncer(TenantExecutor executor, Runnable task) {
-        this.executor = executor;
-        this.task = task;
-    }
+  Debouncer(TenantExecutor executor, Runnable task) {
+    this.executor = executor;
+    this.task = task;
+  }
 
-    /** Runs the task after a delay, unless it is scheduled already. */
-    public void schedule(Duration delay) {
-        if (timer == null && !closed) {
-            timer = executor.after(delay, this::run);
-        }
+  /** Runs the task after a delay, unless it is scheduled already. */
+  public void schedule(Duration delay) {
+    if (timer == null && !closed) {
+      timer = executor.after(delay, this::run);
     }
+  }
 
-    public boolean isScheduled() {
-        return timer != null;
-    }
+  public boolean isScheduled() {
+    return timer != null;
+  }
 
-    void close() {
-        closed = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+  void close() {
+    closed = true;
+    if (timer != null) {
+      timer.cancel();
     }
+  }
 
-    private void run() {
-        timer = null;
-        task.run();
-    }
+  private void run() {
+    timer = null;
+    task.run();
+  }
 }

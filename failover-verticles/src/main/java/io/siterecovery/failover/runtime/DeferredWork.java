@@ -5,5 +5,5 @@ package io.siterecovery.failover.runtime;
  * API calls.
  */
 public interface DeferredWork {
-    void run(Runnable work);
+  void run(Runnable work);
 }

@@ -15,71 +15,72 @@ import java.util.Optional;
  * @param instanceId of this run of the control plane; the id of a later run sorts after it
  */
 public record Ports(
-        Tenant tenant,
-        String instanceId,
-        KubernetesApi quorum,
-        KubernetesApi primary,
-        KubernetesApi dr,
-        EventWriter writer,
-        Clock clock,
-        ServiceClient.Factory services,
-        Counters counters,
-        Optional<Resolver> resolver) {
+    Tenant tenant,
+    String instanceId,
+    KubernetesApi quorum,
+    KubernetesApi primary,
+    KubernetesApi dr,
+    EventWriter writer,
+    Clock clock,
+    ServiceClient.Factory services,
+    Counters counters,
+    Optional<Resolver> resolver) {
 
-    /** Ports without services and metrics. */
-    public Ports(
-            Tenant tenant,
-            String instanceId,
-            KubernetesApi quorum,
-            KubernetesApi primary,
-            KubernetesApi dr,
-            EventWriter writer,
-            Clock clock) {
-        this(
-                tenant,
-                instanceId,
-                quorum,
-                primary,
-                dr,
-                writer,
-                clock,
-                ServiceClient.Factory.NONE,
-                Counters.NONE,
-                Optional.empty());
-    }
+  /** Ports without services and metrics. */
+  public Ports(
+      Tenant tenant,
+      String instanceId,
+      KubernetesApi quorum,
+      KubernetesApi primary,
+      KubernetesApi dr,
+      EventWriter writer,
+      Clock clock) {
+    this(
+        tenant,
+        instanceId,
+        quorum,
+        primary,
+        dr,
+        writer,
+        clock,
+        ServiceClient.Factory.NONE,
+        Counters.NONE,
+        Optional.empty());
+  }
 
-    public static Ports of(TenantContext context, Counters counters) {
-        return new Ports(
-                context.tenant(),
-                context.instanceId(),
-                context.quorum(),
-                context.primary(),
-                context.dr(),
-                context.writer(),
-                context.clock(),
-                context.services(),
-                counters,
-                context.tenant()
-                        .granted()
-                        .network()
-                        .resolver()
-                        .map(address -> new DnsServer(context.vertx(), address)));
-    }
+  public static Ports of(TenantContext context, Counters counters) {
+    return new Ports(
+        context.tenant(),
+        context.instanceId(),
+        context.quorum(),
+        context.primary(),
+        context.dr(),
+        context.writer(),
+        context.clock(),
+        context.services(),
+        counters,
+        context
+            .tenant()
+            .granted()
+            .network()
+            .resolver()
+            .map(address -> new DnsServer(context.vertx(), address)));
+  }
 
-    /**
-     * @param name canonical name of a workload cluster, or {@link FactKey#QUORUM}
-     * @throws IllegalArgumentException if the deployment has no such cluster
-     */
-    public KubernetesApi cluster(String name) {
-        if (name.equals(tenant.primary())) {
-            return primary;
-        }
-        if (name.equals(tenant.dr())) {
-            return dr;
-        }
-        if (name.equals(FactKey.QUORUM)) {
-            return quorum;
-        }
-        throw new IllegalArgumentException("tenant " + tenant.name() + " has no cluster " + name);
+  /**
+   * @param name canonical name of a workload cluster, or {@link FactKey#QUORUM}
+   * @throws IllegalArgumentException if the deployment has no such cluster
+   */
+  public KubernetesApi cluster(String name) {
+    if (name.equals(tenant.primary())) {
+      return primary;
     }
+    if (name.equals(tenant.dr())) {
+      return dr;
+    }
+    if (name.equals(FactKey.QUORUM)) {
+      return quorum;
+    }
+    throw new IllegalArgumentException("tenant " + tenant.name() + " has no cluster " + name);
+  }
 }

@@ -18,68 +18,67 @@ import org.slf4j.LoggerFactory;
  */
 final class ReconcileErrors {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReconcileErrors.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReconcileErrors.class);
 
-    /** An error that repeats is logged again after this time. */
-    static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+  /** An error that repeats is logged again after this time. */
+  static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
-    /** A conflict resolves once the view has the other write, normally within milliseconds. */
-    static final Duration CONFLICT_GRACE = Duration.ofSeconds(10);
+  /** A conflict resolves once the view has the other write, normally within milliseconds. */
+  static final Duration CONFLICT_GRACE = Duration.ofSeconds(10);
 
-    /**
-     * Consecutive failures of one loop.
-     *
-     * @param since time of the first failure
-     * @param reason of the last failure
-     * @param nextLogAt when a failure with the same reason is logged again
-     */
-    record Streak(int failures, Instant since, String reason, Instant nextLogAt) {}
+  /**
+   * Consecutive failures of one loop.
+   *
+   * @param since time of the first failure
+   * @param reason of the last failure
+   * @param nextLogAt when a failure with the same reason is logged again
+   */
+  record Streak(int failures, Instant since, String reason, Instant nextLogAt) {}
 
-    private final String tenant;
-    private final Counters counters;
+  private final String tenant;
+  private final Counters counters;
 
-    ReconcileErrors(String tenant, Counters counters) {
-        this.tenant = tenant;
-        this.counters = counters;
+  ReconcileErrors(String tenant, Counters counters) {
+    this.tenant = tenant;
+    this.counters = counters;
+  }
+
+  /**
+   * Reports a failure, and returns the streak that includes it.
+   *
+   * @param before null if the previous reconciliation succeeded
+   */
+  Streak report(String subject, Exception error, @Nullable Streak before, Instant now) {
+    boolean isApi = error instanceof KubernetesFailure;
+    String reason = isApi ? String.valueOf(error.getMessage()) : error.toString();
+    int failures = before == null ? 1 : before.failures() + 1;
+    Instant since = before == null ? now : before.since();
+    boolean lostRace = is(error, Reason.CONFLICT) || is(error, Reason.ALREADY_EXISTS);
+    if (lostRace && now.isBefore(since.plus(CONFLICT_GRACE))) {
+      LOG.atDebug()
+          .addKeyValue("tenant", tenant)
+          .addKeyValue("subject", subject)
+          .addKeyValue("reason", reason)
+          .log("write conflict; retrying");
+      return new Streak(failures, since, reason, now);
     }
-
-    /**
-     * Reports a failure, and returns the streak that includes it.
-     *
-     * @param before null if the previous reconciliation succeeded
-     */
-    Streak report(String subject, Exception error, @Nullable Streak before, Instant now) {
-        boolean isApi = error instanceof KubernetesFailure;
-        String reason = isApi ? String.valueOf(error.getMessage()) : error.toString();
-        int failures = before == null ? 1 : before.failures() + 1;
-        Instant since = before == null ? now : before.since();
-        boolean lostRace = is(error, Reason.CONFLICT) || is(error, Reason.ALREADY_EXISTS);
-        if (lostRace && now.isBefore(since.plus(CONFLICT_GRACE))) {
-            LOG.atDebug()
-                    .addKeyValue("tenant", tenant)
-                    .addKeyValue("subject", subject)
-                    .addKeyValue("reason", reason)
-                    .log("write conflict; retrying");
-            return new Streak(failures, since, reason, now);
-        }
-        if (!is(error, Reason.CONFLICT)) {
-            counters.count(
-                    Metric.RECONCILE_ERRORS, Map.of(Label.CAUSE, isApi ? "api" : "internal"));
-        }
-        if (before != null && before.reason().equals(reason) && now.isBefore(before.nextLogAt())) {
-            return new Streak(failures, since, reason, before.nextLogAt());
-        }
-        LOG.atWarn()
-                .addKeyValue("tenant", tenant)
-                .addKeyValue("subject", subject)
-                .addKeyValue("reason", reason)
-                .addKeyValue("failures", failures)
-                .setCause(isApi ? null : error)
-                .log("reconciliation failed; retrying later");
-        return new Streak(failures, since, reason, now.plus(LOG_INTERVAL));
+    if (!is(error, Reason.CONFLICT)) {
+      counters.count(Metric.RECONCILE_ERRORS, Map.of(Label.CAUSE, isApi ? "api" : "internal"));
     }
-
-    private static boolean is(Exception error, Reason reason) {
-        return error instanceof KubernetesFailure failure && failure.reason() == reason;
+    if (before != null && before.reason().equals(reason) && now.isBefore(before.nextLogAt())) {
+      return new Streak(failures, since, reason, before.nextLogAt());
     }
+    LOG.atWarn()
+        .addKeyValue("tenant", tenant)
+        .addKeyValue("subject", subject)
+        .addKeyValue("reason", reason)
+        .addKeyValue("failures", failures)
+        .setCause(isApi ? null : error)
+        .log("reconciliation failed; retrying later");
+    return new Streak(failures, since, reason, now.plus(LOG_INTERVAL));
+  }
+
+  private static boolean is(Exception error, Reason reason) {
+    return error instanceof KubernetesFailure failure && failure.reason() == reason;
+  }
 }

@@ -21,85 +21,79 @@ import java.util.Set;
  */
 final class GroupSnapshots {
 
-    private static final List<String> VERSIONS = List.of("v1", "v1beta2", "v1beta1");
+  private static final List<String> VERSIONS = List.of("v1", "v1beta2", "v1beta1");
 
-    /** The API version and snapshot class to use for a driver. */
-    record Support(String version, String snapshotClass) {}
+  /** The API version and snapshot class to use for a driver. */
+  record Support(String version, String snapshotClass) {}
 
-    /**
-     * Discovers the API version and class; empty if the cluster or driver lacks support, or if
-     * reading the classes is forbidden.
-     */
-    static Optional<Support> of(KubernetesApi cluster, String driver) {
-        for (String version : VERSIONS) {
-            try {
-                ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT_CLASS.at(version);
-                List<SnapshotClass> classes =
-                        await(cluster.list(kind, null, null)).stream()
-                                .map(KubernetesJson::tree)
-                                .map(ReplicaPvcs::snapshotClass)
-                                .toList();
-                return ReplicaPreflight.choose(classes, driver, null)
-                        .map(found -> new Support(version, found.name()));
-            } catch (KubernetesFailure failure) {
-                if (!isAbsence(failure)) {
-                    throw failure;
-                }
-            }
+  /**
+   * Discovers the API version and class; empty if the cluster or driver lacks support, or if
+   * reading the classes is forbidden.
+   */
+  static Optional<Support> of(KubernetesApi cluster, String driver) {
+    for (String version : VERSIONS) {
+      try {
+        ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT_CLASS.at(version);
+        List<SnapshotClass> classes =
+            await(cluster.list(kind, null, null)).stream()
+                .map(KubernetesJson::tree)
+                .map(ReplicaPvcs::snapshotClass)
+                .toList();
+        return ReplicaPreflight.choose(classes, driver, null)
+            .map(found -> new Support(version, found.name()));
+      } catch (KubernetesFailure failure) {
+        if (!isAbsence(failure)) {
+          throw failure;
         }
-        return Optional.empty();
+      }
     }
+    return Optional.empty();
+  }
 
-    /**
-     * Takes a snapshot of all replicas of some VMs at the same moment.
-     *
-     * @param vms the values of the operator's VM label on the replicas' PVCs
-     */
-    static void take(
-            TestObjects objects,
-            Support direction,
-            String namespace,
-            String name,
-            Set<String> vms) {
-        ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(direction.version());
-        ObjectNode snapshot = objects.object(kind, namespace, name);
-        ObjectNode spec =
-                snapshot.putObject("spec")
-                        .put("volumeGroupSnapshotClassName", direction.snapshotClass());
-        ObjectNode wanted =
-                spec.putObject("source")
-                        .putObject("selector")
-                        .putArray("matchExpressions")
-                        .addObject()
-                        .put("key", ApiGroups.PROTECTED_VM)
-                        .put("operator", "In");
-        vms.forEach(wanted.putArray("values")::add);
-        objects.create(kind, snapshot);
-    }
+  /**
+   * Takes a snapshot of all replicas of some VMs at the same moment.
+   *
+   * @param vms the values of the operator's VM label on the replicas' PVCs
+   */
+  static void take(
+      TestObjects objects, Support direction, String namespace, String name, Set<String> vms) {
+    ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(direction.version());
+    ObjectNode snapshot = objects.object(kind, namespace, name);
+    ObjectNode spec =
+        snapshot.putObject("spec").put("volumeGroupSnapshotClassName", direction.snapshotClass());
+    ObjectNode wanted =
+        spec.putObject("source")
+            .putObject("selector")
+            .putArray("matchExpressions")
+            .addObject()
+            .put("key", ApiGroups.PROTECTED_VM)
+            .put("operator", "In");
+    vms.forEach(wanted.putArray("values")::add);
+    objects.create(kind, snapshot);
+  }
 
-    /** Deletes a VolumeGroupSnapshot. Its snapshots are deleted with it. */
-    static boolean remove(TestCleanup cleanup, String namespace, String name) {
-        boolean gone = true;
-        for (String version : VERSIONS) {
-            try {
-                ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(version);
-                gone &= cleanup.remove(kind, namespace, name);
-            } catch (KubernetesFailure failure) {
-                if (!isAbsence(failure)) {
-                    throw failure;
-                }
-            }
+  /** Deletes a VolumeGroupSnapshot. Its snapshots are deleted with it. */
+  static boolean remove(TestCleanup cleanup, String namespace, String name) {
+    boolean gone = true;
+    for (String version : VERSIONS) {
+      try {
+        ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(version);
+        gone &= cleanup.remove(kind, namespace, name);
+      } catch (KubernetesFailure failure) {
+        if (!isAbsence(failure)) {
+          throw failure;
         }
-        return gone;
+      }
     }
+    return gone;
+  }
 
-    private static boolean isAbsence(KubernetesFailure failure) {
-        return switch (failure.reason()) {
-            case NOT_FOUND, FORBIDDEN -> true;
-            case ALREADY_EXISTS, INVALID, CONFLICT, UNREACHABLE, EXPIRED, WRONG_CLUSTER, OTHER ->
-                    false;
-        };
-    }
+  private static boolean isAbsence(KubernetesFailure failure) {
+    return switch (failure.reason()) {
+      case NOT_FOUND, FORBIDDEN -> true;
+      case ALREADY_EXISTS, INVALID, CONFLICT, UNREACHABLE, EXPIRED, WRONG_CLUSTER, OTHER -> false;
+    };
+  }
 
-    private GroupSnapshots() {}
+  private GroupSnapshots() {}
 }

@@ -29,316 +29,301 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinstorApi {
 
-    static final Duration DEADLINE = Duration.ofSeconds(150);
+  static final Duration DEADLINE = Duration.ofSeconds(150);
 
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final String DEFINITIONS = "/v1/resource-definitions/";
-    private static final String PVC_NAME = "Aux/csi.storage.k8s.io/pvc/name";
-    private static final String NAMESPACE = "Aux/csi.storage.k8s.io/pvc/namespace";
-    private static final String RESUMED = "Aux/siterecovery/resume";
-    private static final String TEST = "Aux/siterecovery/test-failover";
+  private static final String DEFINITIONS = "/v1/resource-definitions/";
+  private static final String PVC_NAME = "Aux/csi.storage.k8s.io/pvc/name";
+  private static final String NAMESPACE = "Aux/csi.storage.k8s.io/pvc/namespace";
+  private static final String RESUMED = "Aux/siterecovery/resume";
+  private static final String TEST = "Aux/siterecovery/test-failover";
 
-    /** Without this, LINSTOR gives a copy a second full replica after an hour, in any pool. */
-    private static final String BALANCE = "BalanceResourcesEnabled";
+  /** Without this, LINSTOR gives a copy a second full replica after an hour, in any pool. */
+  private static final String BALANCE = "BalanceResourcesEnabled";
 
-    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    /**
-     * A snapshot of one resource.
-     *
-     * @param flags empty while it is being taken
-     * @param sizesKib by number of the volume
-     */
-    record Snapshot(
-            String name,
-            String resource,
-            Set<String> nodes,
-            Set<String> flags,
-            Map<Integer, Long> sizesKib) {
+  /**
+   * A snapshot of one resource.
+   *
+   * @param flags empty while it is being taken
+   * @param sizesKib by number of the volume
+   */
+  record Snapshot(
+      String name,
+      String resource,
+      Set<String> nodes,
+      Set<String> flags,
+      Map<Integer, Long> sizesKib) {
 
-        boolean isSuccessful() {
-            return flags.contains("SUCCESSFUL");
-        }
+    boolean isSuccessful() {
+      return flags.contains("SUCCESSFUL");
     }
+  }
 
-    private final LinstorRoute route;
+  private final LinstorRoute route;
 
-    LinstorApi(LinstorRoute route) {
-        this.route = route;
-    }
+  LinstorApi(LinstorRoute route) {
+    this.route = route;
+  }
 
-    /** Calls a service through the API server of its cluster. */
-    LinstorApi(KubernetesApi cluster, @Nullable LinstorService where) {
-        this(LinstorRoute.proxied(cluster, where));
-    }
+  /** Calls a service through the API server of its cluster. */
+  LinstorApi(KubernetesApi cluster, @Nullable LinstorService where) {
+    this(LinstorRoute.proxied(cluster, where));
+  }
 
-    /** Reads everything that a preflight needs. */
-    Linstor inspect(Collection<String> resources) {
-        await(route.refresh());
-        return new Linstor(
-                await(onlineNodesAsync()),
-                replicas(resources),
-                pools(),
-                unfinished(resources),
-                owners(resources));
-    }
+  /** Reads everything that a preflight needs. */
+  Linstor inspect(Collection<String> resources) {
+    await(route.refresh());
+    return new Linstor(
+        await(onlineNodesAsync()),
+        replicas(resources),
+        pools(),
+        unfinished(resources),
+        owners(resources));
+  }
 
-    /** Names of the nodes that are online. */
-    Future<Set<String>> onlineNodesAsync() {
-        return readAsync("/v1/nodes")
-                .map(
-                        nodes ->
-                                nodes.valueStream()
-                                        .filter(
-                                                node ->
-                                                        node.path("connection_status")
-                                                                .asText()
-                                                                .equals("ONLINE"))
-                                        .map(node -> node.path("name").asText())
-                                        .collect(Collectors.toSet()));
-    }
+  /** Names of the nodes that are online. */
+  Future<Set<String>> onlineNodesAsync() {
+    return readAsync("/v1/nodes")
+        .map(
+            nodes ->
+                nodes
+                    .valueStream()
+                    .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
+                    .map(node -> node.path("name").asText())
+                    .collect(Collectors.toSet()));
+  }
 
-    List<Replica> replicas(Collection<String> resources) {
-        return read("/v1/view/resources" + selecting(resources))
+  List<Replica> replicas(Collection<String> resources) {
+    return read("/v1/view/resources" + selecting(resources))
+        .valueStream()
+        .filter(r -> resources.contains(r.path("name").asText()))
+        .map(LinstorApi::replica)
+        .toList();
+  }
+
+  private static Replica replica(JsonNode resource) {
+    JsonNode volumes = resource.path("volumes");
+    Set<String> flags = texts(resource.path("flags"));
+    boolean upToDate =
+        !volumes.isEmpty()
+            && volumes
                 .valueStream()
-                .filter(r -> resources.contains(r.path("name").asText()))
-                .map(LinstorApi::replica)
-                .toList();
-    }
+                .allMatch(v -> v.at("/state/disk_state").asText().equals("UpToDate"));
+    long size =
+        resource
+            .at("/layer_object/drbd/drbd_volumes")
+            .valueStream()
+            .mapToLong(v -> v.path("usable_size_kib").asLong())
+            .sum();
+    return new Replica(
+        resource.path("name").asText(),
+        resource.path("node_name").asText(),
+        volumes.path(0).path("storage_pool_name").asText(),
+        Stream.of("DRBD_DISKLESS", "DISKLESS", "TIE_BREAKER").noneMatch(flags::contains),
+        upToDate && !flags.contains("DELETE") && !flags.contains("INACTIVE"),
+        volumes
+            .valueStream()
+            .flatMap(v -> texts(v.path("flags")).stream())
+            .anyMatch(flag -> flag.contains("RESIZE")),
+        size);
+  }
 
-    private static Replica replica(JsonNode resource) {
-        JsonNode volumes = resource.path("volumes");
-        Set<String> flags = texts(resource.path("flags"));
-        boolean upToDate =
-                !volumes.isEmpty()
-                        && volumes.valueStream()
-                                .allMatch(
-                                        v -> v.at("/state/disk_state").asText().equals("UpToDate"));
-        long size =
-                resource.at("/layer_object/drbd/drbd_volumes")
-                        .valueStream()
-                        .mapToLong(v -> v.path("usable_size_kib").asLong())
-                        .sum();
-        return new Replica(
-                resource.path("name").asText(),
-                resource.path("node_name").asText(),
-                volumes.path(0).path("storage_pool_name").asText(),
-                Stream.of("DRBD_DISKLESS", "DISKLESS", "TIE_BREAKER").noneMatch(flags::contains),
-                upToDate && !flags.contains("DELETE") && !flags.contains("INACTIVE"),
-                volumes.valueStream()
-                        .flatMap(v -> texts(v.path("flags")).stream())
-                        .anyMatch(flag -> flag.contains("RESIZE")),
-                size);
-    }
+  /** Whether any of these resources is open on a node. */
+  boolean isInUse(Collection<String> resources) {
+    return !resources.isEmpty()
+        && read("/v1/view/resources" + selecting(resources))
+            .valueStream()
+            .filter(r -> resources.contains(r.path("name").asText()))
+            .anyMatch(r -> r.at("/state/in_use").asBoolean());
+  }
 
-    /** Whether any of these resources is open on a node. */
-    boolean isInUse(Collection<String> resources) {
-        return !resources.isEmpty()
-                && read("/v1/view/resources" + selecting(resources))
-                        .valueStream()
-                        .filter(r -> resources.contains(r.path("name").asText()))
-                        .anyMatch(r -> r.at("/state/in_use").asBoolean());
+  Map<String, Pool> pools() {
+    Map<String, Pool> pools = new HashMap<>();
+    for (JsonNode pool : read("/v1/view/storage-pools")) {
+      pools.put(
+          pool.path("node_name").asText() + "/" + pool.path("storage_pool_name").asText(),
+          new Pool(
+              pool.path("supports_snapshots").asBoolean(),
+              pool.path("free_capacity").asLong(Long.MAX_VALUE)));
     }
+    return pools;
+  }
 
-    Map<String, Pool> pools() {
-        Map<String, Pool> pools = new HashMap<>();
-        for (JsonNode pool : read("/v1/view/storage-pools")) {
-            pools.put(
-                    pool.path("node_name").asText() + "/" + pool.path("storage_pool_name").asText(),
-                    new Pool(
-                            pool.path("supports_snapshots").asBoolean(),
-                            pool.path("free_capacity").asLong(Long.MAX_VALUE)));
-        }
-        return pools;
-    }
+  private Set<String> unfinished(Collection<String> resources) {
+    return snapshots(resources).stream()
+        .filter(snapshot -> snapshot.flags().isEmpty())
+        .map(Snapshot::resource)
+        .collect(Collectors.toSet());
+  }
 
-    private Set<String> unfinished(Collection<String> resources) {
-        return snapshots(resources).stream()
-                .filter(snapshot -> snapshot.flags().isEmpty())
-                .map(Snapshot::resource)
-                .collect(Collectors.toSet());
+  /** The PVCs that the LINSTOR CSI driver provisioned these resources for. */
+  private Map<String, String> owners(Collection<String> resources) {
+    Map<String, String> owners = new HashMap<>();
+    for (String resource : resources) {
+      JsonNode props = read(DEFINITIONS + resource).path("props");
+      if (props.has(PVC_NAME) && props.has(NAMESPACE)) {
+        owners.put(resource, props.path(NAMESPACE).asText() + "/" + props.path(PVC_NAME).asText());
+      }
     }
+    return owners;
+  }
 
-    /** The PVCs that the LINSTOR CSI driver provisioned these resources for. */
-    private Map<String, String> owners(Collection<String> resources) {
-        Map<String, String> owners = new HashMap<>();
-        for (String resource : resources) {
-            JsonNode props = read(DEFINITIONS + resource).path("props");
-            if (props.has(PVC_NAME) && props.has(NAMESPACE)) {
-                owners.put(
-                        resource,
-                        props.path(NAMESPACE).asText() + "/" + props.path(PVC_NAME).asText());
-            }
-        }
-        return owners;
-    }
+  List<Snapshot> snapshots(Collection<String> resources) {
+    return await(snapshotsAsync(resources));
+  }
 
-    List<Snapshot> snapshots(Collection<String> resources) {
-        return await(snapshotsAsync(resources));
-    }
+  Future<List<Snapshot>> snapshotsAsync(Collection<String> resources) {
+    return readAsync("/v1/view/snapshots" + selecting(resources))
+        .map(
+            all ->
+                all.valueStream()
+                    .filter(s -> resources.contains(s.path("resource_name").asText()))
+                    .map(LinstorApi::snapshot)
+                    .toList());
+  }
 
-    Future<List<Snapshot>> snapshotsAsync(Collection<String> resources) {
-        return readAsync("/v1/view/snapshots" + selecting(resources))
-                .map(
-                        all ->
-                                all.valueStream()
-                                        .filter(
-                                                s ->
-                                                        resources.contains(
-                                                                s.path("resource_name").asText()))
-                                        .map(LinstorApi::snapshot)
-                                        .toList());
+  private static Snapshot snapshot(JsonNode snapshot) {
+    Map<Integer, Long> sizes = new TreeMap<>();
+    for (JsonNode volume : snapshot.path("volume_definitions")) {
+      sizes.put(volume.path("volume_number").asInt(), volume.path("size_kib").asLong());
     }
+    return new Snapshot(
+        snapshot.path("name").asText(),
+        snapshot.path("resource_name").asText(),
+        texts(snapshot.path("nodes")),
+        texts(snapshot.path("flags")),
+        sizes);
+  }
 
-    private static Snapshot snapshot(JsonNode snapshot) {
-        Map<Integer, Long> sizes = new TreeMap<>();
-        for (JsonNode volume : snapshot.path("volume_definitions")) {
-            sizes.put(volume.path("volume_number").asInt(), volume.path("size_kib").asLong());
-        }
-        return new Snapshot(
-                snapshot.path("name").asText(),
-                snapshot.path("resource_name").asText(),
-                texts(snapshot.path("nodes")),
-                texts(snapshot.path("flags")),
-                sizes);
-    }
+  /**
+   * Takes snapshots of all resources at the same moment. Meanwhile writes of all their replicas are
+   * suspended, also on nodes that are not named.
+   *
+   * @param nodes by resource; never empty, because LINSTOR would take all of them
+   */
+  Future<Void> takeSnapshots(String name, Map<String, String> nodes) {
+    ObjectNode body = JSON.objectNode();
+    var snapshots = body.putArray("snapshots");
+    new TreeMap<>(nodes)
+        .forEach(
+            (resource, node) ->
+                snapshots
+                    .addObject()
+                    .put("name", name)
+                    .put("resource_name", resource)
+                    .putArray("nodes")
+                    .add(node));
+    return change("POST", "/v1/actions/snapshot/multi", body);
+  }
 
-    /**
-     * Takes snapshots of all resources at the same moment. Meanwhile writes of all their replicas
-     * are suspended, also on nodes that are not named.
-     *
-     * @param nodes by resource; never empty, because LINSTOR would take all of them
-     */
-    Future<Void> takeSnapshots(String name, Map<String, String> nodes) {
-        ObjectNode body = JSON.objectNode();
-        var snapshots = body.putArray("snapshots");
-        new TreeMap<>(nodes)
-                .forEach(
-                        (resource, node) ->
-                                snapshots
-                                        .addObject()
-                                        .put("name", name)
-                                        .put("resource_name", resource)
-                                        .putArray("nodes")
-                                        .add(node));
-        return change("POST", "/v1/actions/snapshot/multi", body);
-    }
+  /**
+   * Resumes writes of a resource. Any change of a property makes LINSTOR's satellites adjust DRBD.
+   *
+   * @param mark a new value each time, because an equal one changes nothing
+   */
+  Future<Void> resumeWrites(String resource, String mark, Duration deadline) {
+    ObjectNode body = JSON.objectNode();
+    body.putObject("override_props").put(RESUMED, mark);
+    return route
+        .call("PUT", DEFINITIONS + resource, body, deadline)
+        .compose(
+            response ->
+                response.code() == 404 ? Future.succeededFuture() : LinstorResponses.ok(response));
+  }
 
-    /**
-     * Resumes writes of a resource. Any change of a property makes LINSTOR's satellites adjust
-     * DRBD.
-     *
-     * @param mark a new value each time, because an equal one changes nothing
-     */
-    Future<Void> resumeWrites(String resource, String mark, Duration deadline) {
-        ObjectNode body = JSON.objectNode();
-        body.putObject("override_props").put(RESUMED, mark);
-        return route.call("PUT", DEFINITIONS + resource, body, deadline)
-                .compose(
-                        response ->
-                                response.code() == 404
-                                        ? Future.succeededFuture()
-                                        : LinstorResponses.ok(response));
+  /** Removes the property that {@link #resumeWrites} has set. */
+  void forgetResumed(String resource) {
+    JsonNode props = readIfThere(DEFINITIONS + resource).path("props");
+    if (props.has(RESUMED)) {
+      ObjectNode body = JSON.objectNode();
+      body.putArray("delete_props").add(RESUMED);
+      await(change("PUT", DEFINITIONS + resource, body));
     }
+  }
 
-    /** Removes the property that {@link #resumeWrites} has set. */
-    void forgetResumed(String resource) {
-        JsonNode props = readIfThere(DEFINITIONS + resource).path("props");
-        if (props.has(RESUMED)) {
-            ObjectNode body = JSON.objectNode();
-            body.putArray("delete_props").add(RESUMED);
-            await(change("PUT", DEFINITIONS + resource, body));
-        }
+  /**
+   * Creates a resource from a snapshot, on the node that has the snapshot. A resource from an
+   * earlier attempt is kept.
+   */
+  void restore(
+      String resource,
+      String snapshot,
+      String node,
+      String copy,
+      String test,
+      Map<String, String> claim) {
+    if (readIfThere(DEFINITIONS + copy).isMissingNode()) {
+      ObjectNode body = JSON.objectNode();
+      ObjectNode definition = body.putObject("resource_definition").put("name", copy);
+      definition.putObject("props").put(TEST, test).put(BALANCE, "false");
+      await(change("POST", "/v1/resource-definitions", body));
     }
+    if (read(DEFINITIONS + copy + "/volume-definitions").isEmpty()) {
+      ObjectNode volumes = JSON.objectNode().put("to_resource", copy);
+      await(
+          change(
+              "POST",
+              DEFINITIONS + resource + "/snapshot-restore-volume-definition/" + snapshot,
+              volumes));
+    }
+    if (replicas(List.of(copy)).isEmpty()) {
+      ObjectNode body = JSON.objectNode().put("to_resource", copy);
+      body.putArray("nodes").add(node);
+      await(
+          change("POST", DEFINITIONS + resource + "/snapshot-restore-resource/" + snapshot, body));
+    }
+    // The new resource inherits the original's properties, including its PVC name.
+    ObjectNode props = JSON.objectNode();
+    ObjectNode override = props.putObject("override_props").put(TEST, test).put(BALANCE, "false");
+    override.put(NAMESPACE, claim.get("namespace")).put(PVC_NAME, claim.get("name"));
+    await(change("PUT", DEFINITIONS + copy, props));
+  }
 
-    /**
-     * Creates a resource from a snapshot, on the node that has the snapshot. A resource from an
-     * earlier attempt is kept.
-     */
-    void restore(
-            String resource,
-            String snapshot,
-            String node,
-            String copy,
-            String test,
-            Map<String, String> claim) {
-        if (readIfThere(DEFINITIONS + copy).isMissingNode()) {
-            ObjectNode body = JSON.objectNode();
-            ObjectNode definition = body.putObject("resource_definition").put("name", copy);
-            definition.putObject("props").put(TEST, test).put(BALANCE, "false");
-            await(change("POST", "/v1/resource-definitions", body));
-        }
-        if (read(DEFINITIONS + copy + "/volume-definitions").isEmpty()) {
-            ObjectNode volumes = JSON.objectNode().put("to_resource", copy);
-            await(
-                    change(
-                            "POST",
-                            DEFINITIONS
-                                    + resource
-                                    + "/snapshot-restore-volume-definition/"
-                                    + snapshot,
-                            volumes));
-        }
-        if (replicas(List.of(copy)).isEmpty()) {
-            ObjectNode body = JSON.objectNode().put("to_resource", copy);
-            body.putArray("nodes").add(node);
-            await(
-                    change(
-                            "POST",
-                            DEFINITIONS + resource + "/snapshot-restore-resource/" + snapshot,
-                            body));
-        }
-        // The new resource inherits the original's properties, including its PVC name.
-        ObjectNode props = JSON.objectNode();
-        ObjectNode override =
-                props.putObject("override_props").put(TEST, test).put(BALANCE, "false");
-        override.put(NAMESPACE, claim.get("namespace")).put(PVC_NAME, claim.get("name"));
-        await(change("PUT", DEFINITIONS + copy, props));
-    }
+  /** Deletes a resource definition. Returns false if it did not exist. */
+  boolean deleteDefinition(String resource) {
+    return delete(DEFINITIONS + resource);
+  }
 
-    /** Deletes a resource definition. Returns false if it did not exist. */
-    boolean deleteDefinition(String resource) {
-        return delete(DEFINITIONS + resource);
-    }
+  /** Deletes a snapshot. Returns false if it did not exist. */
+  boolean deleteSnapshot(String resource, String name) {
+    return delete(DEFINITIONS + resource + "/snapshots/" + name);
+  }
 
-    /** Deletes a snapshot. Returns false if it did not exist. */
-    boolean deleteSnapshot(String resource, String name) {
-        return delete(DEFINITIONS + resource + "/snapshots/" + name);
-    }
+  private boolean delete(String path) {
+    ServiceAnswer response = await(route.call("DELETE", path, null, DEADLINE));
+    await(LinstorResponses.ok(response));
+    return !LinstorResponses.hasOnlyWarnings(response);
+  }
 
-    private boolean delete(String path) {
-        ServiceAnswer response = await(route.call("DELETE", path, null, DEADLINE));
-        await(LinstorResponses.ok(response));
-        return !LinstorResponses.hasOnlyWarnings(response);
-    }
+  private static String selecting(Collection<String> resources) {
+    return resources.stream().collect(Collectors.joining("&resources=", "?resources=", ""));
+  }
 
-    private static String selecting(Collection<String> resources) {
-        return resources.stream().collect(Collectors.joining("&resources=", "?resources=", ""));
-    }
+  private JsonNode read(String path) {
+    return await(readAsync(path));
+  }
 
-    private JsonNode read(String path) {
-        return await(readAsync(path));
-    }
+  private Future<JsonNode> readAsync(String path) {
+    return route.call("GET", path, null, READ_TIMEOUT).map(LinstorResponses::body);
+  }
 
-    private Future<JsonNode> readAsync(String path) {
-        return route.call("GET", path, null, READ_TIMEOUT).map(LinstorResponses::body);
+  /** Reads a path; a missing node if LINSTOR does not have it. */
+  private JsonNode readIfThere(String path) {
+    ServiceAnswer response = await(route.call("GET", path, null, READ_TIMEOUT));
+    if (response.code() == 404) {
+      return JSON.missingNode();
     }
+    return LinstorResponses.body(response);
+  }
 
-    /** Reads a path; a missing node if LINSTOR does not have it. */
-    private JsonNode readIfThere(String path) {
-        ServiceAnswer response = await(route.call("GET", path, null, READ_TIMEOUT));
-        if (response.code() == 404) {
-            return JSON.missingNode();
-        }
-        return LinstorResponses.body(response);
-    }
+  private Future<Void> change(String method, String path, @Nullable ObjectNode body) {
+    return route.call(method, path, body, DEADLINE).compose(LinstorResponses::ok);
+  }
 
-    private Future<Void> change(String method, String path, @Nullable ObjectNode body) {
-        return route.call(method, path, body, DEADLINE).compose(LinstorResponses::ok);
-    }
-
-    private static Set<String> texts(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
-    }
+  private static Set<String> texts(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+  }
 }

@@ -13,73 +13,72 @@ import java.util.List;
  */
 final class LinstorResponses {
 
-    /** Both bits are set in the code of an error; a warning has one of them. */
-    private static final long ERROR = 0xC000_0000_0000_0000L;
+  /** Both bits are set in the code of an error; a warning has one of them. */
+  private static final long ERROR = 0xC000_0000_0000_0000L;
 
-    private static final long WARNING = 0x8000_0000_0000_0000L;
+  private static final long WARNING = 0x8000_0000_0000_0000L;
 
-    /** The message has to fit into the status. */
-    private static final int MAX_MESSAGE = 2_000;
+  /** The message has to fit into the status. */
+  private static final int MAX_MESSAGE = 2_000;
 
-    /** The body of a successful read. */
-    static JsonNode body(ServiceAnswer response) {
-        if (!response.isSuccess()) {
-            throw refusal(response);
-        }
-        if (!response.body().isContainerNode()) {
-            throw new LinstorRefusal(
-                    "the response did not come from the LINSTOR REST API. Check spec.linstor in the ProtectionZone");
-        }
-        return response.body();
+  /** The body of a successful read. */
+  static JsonNode body(ServiceAnswer response) {
+    if (!response.isSuccess()) {
+      throw refusal(response);
     }
-
-    /** The outcome of a change. */
-    static Future<Void> ok(ServiceAnswer response) {
-        return response.isSuccess() && errors(response).isEmpty()
-                ? Future.succeededFuture()
-                : Future.failedFuture(refusal(response));
+    if (!response.body().isContainerNode()) {
+      throw new LinstorRefusal(
+          "the response did not come from the LINSTOR REST API. Check spec.linstor in the ProtectionZone");
     }
+    return response.body();
+  }
 
-    /** Deleting something that does not exist returns only a warning. */
-    static boolean hasOnlyWarnings(ServiceAnswer response) {
-        return response.body()
-                .valueStream()
-                .allMatch(each -> (each.path("ret_code").asLong() & ERROR) == WARNING);
+  /** The outcome of a change. */
+  static Future<Void> ok(ServiceAnswer response) {
+    return response.isSuccess() && errors(response).isEmpty()
+        ? Future.succeededFuture()
+        : Future.failedFuture(refusal(response));
+  }
+
+  /** Deleting something that does not exist returns only a warning. */
+  static boolean hasOnlyWarnings(ServiceAnswer response) {
+    return response
+        .body()
+        .valueStream()
+        .allMatch(each -> (each.path("ret_code").asLong() & ERROR) == WARNING);
+  }
+
+  static boolean isRejected(ServiceAnswer response) {
+    return response.code() == 401 || response.code() == 403;
+  }
+
+  private static LinstorRefusal refusal(ServiceAnswer response) {
+    if (isRejected(response)) {
+      return new LinstorRefusal(
+          "LINSTOR rejected the request (HTTP %d): it requires a valid token or client certificate. Store one in the Secret %s and set spec.linstor.url in the ProtectionZone"
+              .formatted(response.code(), LinstorSecret.NAME));
     }
-
-    static boolean isRejected(ServiceAnswer response) {
-        return response.code() == 401 || response.code() == 403;
+    if (response.code() / 100 == 3) {
+      return new LinstorRefusal(
+          "LINSTOR returned a redirect (HTTP %d), as its HTTP port does when TLS is enabled. Set spec.linstor.url in the ProtectionZone to the https address"
+              .formatted(response.code()));
     }
+    List<String> errors = errors(response);
+    String all = errors.isEmpty() ? "HTTP " + response.code() : String.join("; ", errors);
+    return new LinstorRefusal(
+        "LINSTOR: " + (all.length() <= MAX_MESSAGE ? all : all.substring(0, MAX_MESSAGE) + "…"));
+  }
 
-    private static LinstorRefusal refusal(ServiceAnswer response) {
-        if (isRejected(response)) {
-            return new LinstorRefusal(
-                    "LINSTOR rejected the request (HTTP %d): it requires a valid token or client certificate. Store one in the Secret %s and set spec.linstor.url in the ProtectionZone"
-                            .formatted(response.code(), LinstorSecret.NAME));
-        }
-        if (response.code() / 100 == 3) {
-            return new LinstorRefusal(
-                    "LINSTOR returned a redirect (HTTP %d), as its HTTP port does when TLS is enabled. Set spec.linstor.url in the ProtectionZone to the https address"
-                            .formatted(response.code()));
-        }
-        List<String> errors = errors(response);
-        String all = errors.isEmpty() ? "HTTP " + response.code() : String.join("; ", errors);
-        return new LinstorRefusal(
-                "LINSTOR: "
-                        + (all.length() <= MAX_MESSAGE
-                                ? all
-                                : all.substring(0, MAX_MESSAGE) + "…"));
-    }
+  /** A response contains dozens of messages of all severities. */
+  private static List<String> errors(ServiceAnswer response) {
+    return response
+        .body()
+        .valueStream()
+        .filter(each -> (each.path("ret_code").asLong() & ERROR) == ERROR)
+        .map(each -> each.path("message").asText())
+        .distinct()
+        .toList();
+  }
 
-    /** A response contains dozens of messages of all severities. */
-    private static List<String> errors(ServiceAnswer response) {
-        return response.body()
-                .valueStream()
-                .filter(each -> (each.path("ret_code").asLong() & ERROR) == ERROR)
-                .map(each -> each.path("message").asText())
-                .distinct()
-                .toList();
-    }
-
-    private LinstorResponses() {}
+  private LinstorResponses() {}
 }

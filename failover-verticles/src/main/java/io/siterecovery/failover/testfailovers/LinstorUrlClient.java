@@ -22,94 +22,93 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinstorUrlClient implements LinstorRoute {
 
-    private record Connection(Endpoint endpoint, ServiceClient client) {}
+  private record Connection(Endpoint endpoint, ServiceClient client) {}
 
-    private final String url;
-    private final KubernetesApi quorum;
-    private final String namespace;
-    private final ServiceClient.Factory clients;
-    private @Nullable Connection current;
-    private @Nullable Future<ServiceClient> reading;
+  private final String url;
+  private final KubernetesApi quorum;
+  private final String namespace;
+  private final ServiceClient.Factory clients;
+  private @Nullable Connection current;
+  private @Nullable Future<ServiceClient> reading;
 
-    /**
-     * @param namespace of the deployment on the quorum cluster
-     */
-    LinstorUrlClient(
-            String url, KubernetesApi quorum, String namespace, ServiceClient.Factory clients) {
-        this.url = url;
-        this.quorum = quorum;
-        this.namespace = namespace;
-        this.clients = clients;
+  /**
+   * @param namespace of the deployment on the quorum cluster
+   */
+  LinstorUrlClient(
+      String url, KubernetesApi quorum, String namespace, ServiceClient.Factory clients) {
+    this.url = url;
+    this.quorum = quorum;
+    this.namespace = namespace;
+    this.clients = clients;
+  }
+
+  @Override
+  public Future<ServiceAnswer> call(
+      String method, String path, @Nullable JsonNode body, Duration deadline) {
+    return (current == null ? read(false) : Future.succeededFuture(current.client()))
+        .compose(
+            client ->
+                client
+                    .call(method, path, body, deadline)
+                    .andThen(
+                        response -> {
+                          if (response.failed() || LinstorResponses.isRejected(response.result())) {
+                            read(true);
+                          }
+                        }));
+  }
+
+  @Override
+  public Future<Void> refresh() {
+    return read(false).mapEmpty();
+  }
+
+  /**
+   * @param midTest keeps the current credentials if the Secret was deleted, since writes may be
+   *     paused
+   */
+  private Future<ServiceClient> read(boolean midTest) {
+    if (reading == null || reading.isComplete()) {
+      reading =
+          quorum
+              .get(ResourceKind.SECRET, namespace, LinstorSecret.NAME)
+              .recover(LinstorUrlClient::unreadable)
+              .map(
+                  found ->
+                      found.<JsonNode>map(KubernetesJson::tree).orElse(MissingNode.getInstance()))
+              .map(
+                  secret ->
+                      midTest && secret.isMissingNode() && current != null
+                          ? current.client()
+                          : use(LinstorSecret.endpoint(url, secret)));
     }
+    return reading;
+  }
 
-    @Override
-    public Future<ServiceAnswer> call(
-            String method, String path, @Nullable JsonNode body, Duration deadline) {
-        return (current == null ? read(false) : Future.succeededFuture(current.client()))
-                .compose(
-                        client ->
-                                client.call(method, path, body, deadline)
-                                        .andThen(
-                                                response -> {
-                                                    if (response.failed()
-                                                            || LinstorResponses.isRejected(
-                                                                    response.result())) {
-                                                        read(true);
-                                                    }
-                                                }));
-    }
+  private static <T> Future<T> unreadable(Throwable failure) {
+    return Future.failedFuture(
+        failure instanceof KubernetesFailure refused
+                && refused.reason() == KubernetesFailure.Reason.FORBIDDEN
+            ? new LinstorRefusal(
+                "the control plane is not permitted to read the Secret %s. Apply the current rbac-quorum.yaml and rbac-dedicated.yaml"
+                    .formatted(LinstorSecret.NAME))
+            : failure);
+  }
 
-    @Override
-    public Future<Void> refresh() {
-        return read(false).mapEmpty();
+  private ServiceClient use(Endpoint endpoint) {
+    if (current == null || !current.endpoint().equals(endpoint)) {
+      Connection next = new Connection(endpoint, clients.connect(endpoint));
+      close();
+      current = next;
     }
+    return current.client();
+  }
 
-    /**
-     * @param midTest keeps the current credentials if the Secret was deleted, since writes may be
-     *     paused
-     */
-    private Future<ServiceClient> read(boolean midTest) {
-        if (reading == null || reading.isComplete()) {
-            reading =
-                    quorum.get(ResourceKind.SECRET, namespace, LinstorSecret.NAME)
-                            .recover(LinstorUrlClient::unreadable)
-                            .map(
-                                    found ->
-                                            found.<JsonNode>map(KubernetesJson::tree)
-                                                    .orElse(MissingNode.getInstance()))
-                            .map(
-                                    secret ->
-                                            midTest && secret.isMissingNode() && current != null
-                                                    ? current.client()
-                                                    : use(LinstorSecret.endpoint(url, secret)));
-        }
-        return reading;
+  @Override
+  public void close() {
+    if (current != null) {
+      current.client().close();
+      current = null;
     }
-
-    private static <T> Future<T> unreadable(Throwable failure) {
-        return Future.failedFuture(
-                failure instanceof KubernetesFailure refused
-                                && refused.reason() == KubernetesFailure.Reason.FORBIDDEN
-                        ? new LinstorRefusal(
-                                "the control plane is not permitted to read the Secret %s. Apply the current rbac-quorum.yaml and rbac-dedicated.yaml"
-                                        .formatted(LinstorSecret.NAME))
-                        : failure);
-    }
-
-    private ServiceClient use(Endpoint endpoint) {
-        if (current == null || !current.endpoint().equals(endpoint)) {
-            Connection next = new Connection(endpoint, clients.connect(endpoint));
-            close();
-            current = next;
-        }
-        return current.client();
-    }
-
-    @Override
-    public void close() {
-        if (current != null) {
-            current.client().close();
-            current = null;
-        }
-    }
+  }
 }

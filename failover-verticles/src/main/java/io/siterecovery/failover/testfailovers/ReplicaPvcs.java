@@ -22,94 +22,84 @@ import java.util.Optional;
  */
 record ReplicaPvcs(TenantView view, KubernetesApi cluster, String namespace) {
 
-    private static final List<String> DEFAULTS =
-            List.of(
-                    "snapshot.storage.kubernetes.io/is-default-class",
-                    "groupsnapshot.storage.kubernetes.io/is-default-class");
+  private static final List<String> DEFAULTS =
+      List.of(
+          "snapshot.storage.kubernetes.io/is-default-class",
+          "groupsnapshot.storage.kubernetes.io/is-default-class");
 
-    /**
-     * The PVC that backs a replica.
-     *
-     * @param driver of its volume; empty if that is not known
-     * @param vm its label; empty without one
-     */
-    record Backing(String pvc, String driver, String vm) {}
+  /**
+   * The PVC that backs a replica.
+   *
+   * @param driver of its volume; empty if that is not known
+   * @param vm its label; empty without one
+   */
+  record Backing(String pvc, String driver, String vm) {}
 
-    /** The operator's statuses, by frontend PVC. */
-    Map<String, DrbdVolumeStatus> replicas() {
-        Map<String, DrbdVolumeStatus> replicas = new HashMap<>();
-        for (var volume : view.resources(TypedKind.DRBD_VOLUME, cluster.name(), namespace)) {
-            volume.readableStatus()
-                    .filter(status -> status.frontendPVC() != null)
-                    .ifPresent(status -> replicas.put(status.frontendPVC(), status));
-        }
-        return replicas;
+  /** The operator's statuses, by frontend PVC. */
+  Map<String, DrbdVolumeStatus> replicas() {
+    Map<String, DrbdVolumeStatus> replicas = new HashMap<>();
+    for (var volume : view.resources(TypedKind.DRBD_VOLUME, cluster.name(), namespace)) {
+      volume
+          .readableStatus()
+          .filter(status -> status.frontendPVC() != null)
+          .ifPresent(status -> replicas.put(status.frontendPVC(), status));
     }
+    return replicas;
+  }
 
-    Backing backing(String claim) {
-        Optional<JsonNode> found =
-                await(cluster.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim))
-                        .map(KubernetesJson::tree);
-        String driver =
-                found.filter(c -> c.at("/status/phase").asText().equals("Bound"))
-                        .map(c -> c.at("/spec/volumeName").asText())
-                        .filter(volume -> !volume.isEmpty())
-                        .flatMap(v -> await(cluster.get(ResourceKind.PERSISTENT_VOLUME, "", v)))
-                        .map(volume -> KubernetesJson.tree(volume).at("/spec/csi/driver").asText())
-                        .orElse("");
-        String vm =
-                found.map(c -> c.at("/metadata/labels").path(ApiGroups.PROTECTED_VM).asText())
-                        .orElse("");
-        return new Backing(claim, driver, vm);
-    }
+  Backing backing(String claim) {
+    Optional<JsonNode> found =
+        await(cluster.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim))
+            .map(KubernetesJson::tree);
+    String driver =
+        found
+            .filter(c -> c.at("/status/phase").asText().equals("Bound"))
+            .map(c -> c.at("/spec/volumeName").asText())
+            .filter(volume -> !volume.isEmpty())
+            .flatMap(v -> await(cluster.get(ResourceKind.PERSISTENT_VOLUME, "", v)))
+            .map(volume -> KubernetesJson.tree(volume).at("/spec/csi/driver").asText())
+            .orElse("");
+    String vm =
+        found.map(c -> c.at("/metadata/labels").path(ApiGroups.PROTECTED_VM).asText()).orElse("");
+    return new Backing(claim, driver, vm);
+  }
 
-    /**
-     * All VolumeSnapshotClasses of the cluster.
-     *
-     * @param faults receives the reason if there are none
-     */
-    List<SnapshotClass> classes(List<String> faults) {
-        try {
-            return await(cluster.list(ResourceKind.VOLUME_SNAPSHOT_CLASS, null, null)).stream()
-                    .map(KubernetesJson::tree)
-                    .map(ReplicaPvcs::snapshotClass)
-                    .toList();
-        } catch (KubernetesFailure failure) {
-            faults.add(
-                    switch (failure.reason()) {
-                        case NOT_FOUND ->
-                                cluster.name()
-                                        + " does not support VolumeSnapshots; install the snapshot controller"
-                                        + " and its CRDs on that cluster";
-                        case FORBIDDEN ->
-                                cluster.name()
-                                        + " does not permit the control plane to create VolumeSnapshots;"
-                                        + " apply the current rbac-workload.yaml on that cluster";
-                        case ALREADY_EXISTS,
-                                INVALID,
-                                CONFLICT,
-                                UNREACHABLE,
-                                EXPIRED,
-                                WRONG_CLUSTER,
-                                OTHER ->
-                                throw failure;
-                    });
-            return List.of();
-        }
+  /**
+   * All VolumeSnapshotClasses of the cluster.
+   *
+   * @param faults receives the reason if there are none
+   */
+  List<SnapshotClass> classes(List<String> faults) {
+    try {
+      return await(cluster.list(ResourceKind.VOLUME_SNAPSHOT_CLASS, null, null)).stream()
+          .map(KubernetesJson::tree)
+          .map(ReplicaPvcs::snapshotClass)
+          .toList();
+    } catch (KubernetesFailure failure) {
+      faults.add(
+          switch (failure.reason()) {
+            case NOT_FOUND ->
+                cluster.name()
+                    + " does not support VolumeSnapshots; install the snapshot controller"
+                    + " and its CRDs on that cluster";
+            case FORBIDDEN ->
+                cluster.name()
+                    + " does not permit the control plane to create VolumeSnapshots;"
+                    + " apply the current rbac-workload.yaml on that cluster";
+            case ALREADY_EXISTS, INVALID, CONFLICT, UNREACHABLE, EXPIRED, WRONG_CLUSTER, OTHER ->
+                throw failure;
+          });
+      return List.of();
     }
+  }
 
-    /** Reads a class. A VolumeGroupSnapshotClass has the same fields. */
-    static SnapshotClass snapshotClass(JsonNode found) {
-        return new SnapshotClass(
-                found.at("/metadata/name").asText(),
-                found.path("driver").asText(),
-                DEFAULTS.stream()
-                        .anyMatch(
-                                mark ->
-                                        found.at("/metadata/annotations")
-                                                .path(mark)
-                                                .asText()
-                                                .equals("true")),
-                found.path("deletionPolicy").asText().equals("Delete"));
-    }
+  /** Reads a class. A VolumeGroupSnapshotClass has the same fields. */
+  static SnapshotClass snapshotClass(JsonNode found) {
+    return new SnapshotClass(
+        found.at("/metadata/name").asText(),
+        found.path("driver").asText(),
+        DEFAULTS.stream()
+            .anyMatch(mark -> found.at("/metadata/annotations").path(mark).asText().equals("true")),
+        found.path("deletionPolicy").asText().equals("Delete"));
+  }
 }

@@ -20,81 +20,81 @@ import java.util.Optional;
 
 /** The input for one reconcile of a test: its spec, status and group. */
 record TestContext(
-        TestId id,
-        TypedResource<TestFailoverSpec, TestFailoverStatus> resource,
-        GroupId group,
-        GroupObservation observed,
-        Instant now) {
+    TestId id,
+    TypedResource<TestFailoverSpec, TestFailoverStatus> resource,
+    GroupId group,
+    GroupObservation observed,
+    Instant now) {
 
-    CustomResourceFact fact() {
-        return resource.fact();
-    }
+  CustomResourceFact fact() {
+    return resource.fact();
+  }
 
-    TestFailoverSpec spec() {
-        return resource.spec();
-    }
+  TestFailoverSpec spec() {
+    return resource.spec();
+  }
 
-    TestFailoverStatus status() {
-        return resource.status();
-    }
+  TestFailoverStatus status() {
+    return resource.status();
+  }
 
-    String uid() {
-        return fact().meta().uid();
-    }
+  String uid() {
+    return fact().meta().uid();
+  }
 
-    /** A run exists only on the quorum cluster, so a test at a site cannot be part of one. */
-    Optional<Shared> shared() {
-        return Optional.ofNullable(spec().shared()).filter(_ -> id.isOnQuorum());
-    }
+  /** A run exists only on the quorum cluster, so a test at a site cannot be part of one. */
+  Optional<Shared> shared() {
+    return Optional.ofNullable(spec().shared()).filter(_ -> id.isOnQuorum());
+  }
 
-    /** The label value of the test's objects, which the tests of one run share. */
-    String owner() {
-        return shared().map(run -> TestNetwork.owner(id.namespace(), run.runUid()))
-                .orElseGet(this::uid);
-    }
+  /** The label value of the test's objects, which the tests of one run share. */
+  String owner() {
+    return shared()
+        .map(run -> TestNetwork.owner(id.namespace(), run.runUid()))
+        .orElseGet(this::uid);
+  }
 
-    CloneNames names() {
-        return shared().map(Shared::nameSuffix).map(CloneNames::new).orElse(CloneNames.UNCHANGED);
-    }
+  CloneNames names() {
+    return shared().map(Shared::nameSuffix).map(CloneNames::new).orElse(CloneNames.UNCHANGED);
+  }
 
-    Sharing sharing() {
-        return shared().map(run -> run.hold() ? Sharing.HELD : Sharing.RELEASED)
-                .orElse(Sharing.NONE);
-    }
+  Sharing sharing() {
+    return shared().map(run -> run.hold() ? Sharing.HELD : Sharing.RELEASED).orElse(Sharing.NONE);
+  }
 
-    TestObjects objects(KubernetesApi cluster) {
-        return new TestObjects(cluster, namespace(), owner(), names());
-    }
+  TestObjects objects(KubernetesApi cluster) {
+    return new TestObjects(cluster, namespace(), owner(), names());
+  }
 
-    /** The name of the test's snapshots, with which the names of its copies begin. */
-    String snapshot() {
-        return "tf-" + uid();
-    }
+  /** The name of the test's snapshots, with which the names of its copies begin. */
+  String snapshot() {
+    return "tf-" + uid();
+  }
 
-    List<TestFailoverStatus.Disk> disks() {
-        return Objects.requireNonNullElse(status().disks(), List.of());
-    }
+  List<TestFailoverStatus.Disk> disks() {
+    return Objects.requireNonNullElse(status().disks(), List.of());
+  }
 
-    String namespace() {
-        return Objects.requireNonNullElse(spec().testNamespace(), CloneNames.DEFAULT_NAMESPACE);
-    }
+  String namespace() {
+    return Objects.requireNonNullElse(spec().testNamespace(), CloneNames.DEFAULT_NAMESPACE);
+  }
 
-    /** Whether the test is still queued. */
-    boolean isWaiting() {
-        return spec().startBefore() != null && status().cluster() == null;
-    }
+  /** Whether the test is still queued. */
+  boolean isWaiting() {
+    return spec().startBefore() != null && status().cluster() == null;
+  }
 
-    boolean isTooLate() {
-        return isWaiting() && now.isAfter(spec().startBefore());
-    }
+  boolean isTooLate() {
+    return isWaiting() && now.isAfter(spec().startBefore());
+  }
 
-    List<Probe> probes() {
-        TestFailoverSpec.Verification configured = spec().verification();
-        return configured == null || configured.probes() == null ? List.of() : configured.probes();
-    }
+  List<Probe> probes() {
+    TestFailoverSpec.Verification configured = spec().verification();
+    return configured == null || configured.probes() == null ? List.of() : configured.probes();
+  }
 
-    boolean checksGuestAgents() {
-        TestFailoverSpec.Verification configured = spec().verification();
-        return configured == null || !Boolean.FALSE.equals(configured.dataConsistency());
-    }
+  boolean checksGuestAgents() {
+    TestFailoverSpec.Verification configured = spec().verification();
+    return configured == null || !Boolean.FALSE.equals(configured.dataConsistency());
+  }
 }

@@ -18,63 +18,60 @@ import org.jspecify.annotations.Nullable;
  */
 interface TestDisks {
 
-    /**
-     * The progress of a test's snapshots.
-     *
-     * @param pausedMillis how long production's writes were suspended; null if this storage does
-     *     not suspend them
-     */
-    record Snapshots(
-            Request request,
-            Writes writes,
-            @Nullable Long pausedMillis,
-            Optional<Instant> resumed) {}
+  /**
+   * The progress of a test's snapshots.
+   *
+   * @param pausedMillis how long production's writes were suspended; null if this storage does not
+   *     suspend them
+   */
+  record Snapshots(
+      Request request, Writes writes, @Nullable Long pausedMillis, Optional<Instant> resumed) {}
 
-    /**
-     * Describes a node agent that is not reporting these disks; empty if all are. Shortly after
-     * startup, reports may still be on their way.
-     */
-    Optional<String> missingReports(Site site, Instant now);
+  /**
+   * Describes a node agent that is not reporting these disks; empty if all are. Shortly after
+   * startup, reports may still be on their way.
+   */
+  Optional<String> missingReports(Site site, Instant now);
 
-    /**
-     * Plans the copies. Nothing is created yet.
-     *
-     * @param site where the copies will run
-     * @param faults collects the reasons why the test cannot run, each with a fix
-     */
-    List<Disk> prepare(TestContext test, Site site, List<String> faults);
+  /**
+   * Plans the copies. Nothing is created yet.
+   *
+   * @param site where the copies will run
+   * @param faults collects the reasons why the test cannot run, each with a fix
+   */
+  List<Disk> prepare(TestContext test, Site site, List<String> faults);
 
-    /** The status message while the snapshots are being taken. */
-    String progressMessage();
+  /** The status message while the snapshots are being taken. */
+  String progressMessage();
 
-    /** The status message if planning failed because of an API call. */
-    String planFailureMessage(KubernetesFailure failure);
+  /** The status message if planning failed because of an API call. */
+  String planFailureMessage(KubernetesFailure failure);
 
-    /**
-     * Requests the snapshots without waiting for them.
-     *
-     * @param planned the test's status, already stored
-     * @param then called when the storage responds
-     */
-    void requestSnapshots(TestContext test, TestFailoverStatus planned, Runnable then);
+  /**
+   * Requests the snapshots without waiting for them.
+   *
+   * @param planned the test's status, already stored
+   * @param then called when the storage responds
+   */
+  void requestSnapshots(TestContext test, TestFailoverStatus planned, Runnable then);
 
-    Snapshots observe(TestContext test);
+  Snapshots observe(TestContext test);
 
-    /** Resumes production writes, and abandons unfinished snapshots. */
-    void resumeWrites(TestContext test);
+  /** Resumes production writes, and abandons unfinished snapshots. */
+  void resumeWrites(TestContext test);
 
-    /** Creates the test namespace, and the PVs and PVCs for it. */
-    void create(TestContext test, TestObjects objects);
+  /** Creates the test namespace, and the PVs and PVCs for it. */
+  void create(TestContext test, TestObjects objects);
 
-    /** Deletes volumes and snapshots when no VM uses them. Returns true when nothing is left. */
-    boolean remove(TestContext test, TestCleanup cleanup);
+  /** Deletes volumes and snapshots when no VM uses them. Returns true when nothing is left. */
+  boolean remove(TestContext test, TestCleanup cleanup);
 
-    /** Why the clones must be removed early; empty if there is no reason. */
-    Optional<String> spaceShortage(TestContext test);
+  /** Why the clones must be removed early; empty if there is no reason. */
+  Optional<String> spaceShortage(TestContext test);
 
-    /** Discards the in-memory state of a finished test. */
-    void forget(TestId test);
+  /** Discards the in-memory state of a finished test. */
+  void forget(TestId test);
 
-    /** Closes any connections that the implementation owns. */
-    default void close() {}
+  /** Closes any connections that the implementation owns. */
+  default void close() {}
 }

@@ -11,20 +11,20 @@ import io.siterecovery.failover.view.facts.TypedResource;
  */
 record TestId(String cluster, String namespace, String name) {
 
-    static TestId of(FactKey key) {
-        return new TestId(key.cluster(), key.namespace(), key.name());
-    }
+  static TestId of(FactKey key) {
+    return new TestId(key.cluster(), key.namespace(), key.name());
+  }
 
-    static TestId of(TypedResource<?, ?> test) {
-        return of(Facts.key(test.ref()));
-    }
+  static TestId of(TypedResource<?, ?> test) {
+    return of(Facts.key(test.ref()));
+  }
 
-    boolean isOnQuorum() {
-        return cluster.equals(FactKey.QUORUM);
-    }
+  boolean isOnQuorum() {
+    return cluster.equals(FactKey.QUORUM);
+  }
 
-    @Override
-    public String toString() {
-        return cluster + "/" + namespace + "/" + name;
-    }
+  @Override
+  public String toString() {
+    return cluster + "/" + namespace + "/" + name;
+  }
 }

@@ -32,151 +32,143 @@ import org.slf4j.LoggerFactory;
 /** Stores each step of a test, and then reports it. */
 final class TestProgress {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TestProgress.class);
-    private static final Duration RECHECK = Duration.ofSeconds(1);
+  private static final Logger LOG = LoggerFactory.getLogger(TestProgress.class);
+  private static final Duration RECHECK = Duration.ofSeconds(1);
 
-    private static final Report NOTHING = TestFailoverStatusReportBuilder.builder().build();
+  private static final Report NOTHING = TestFailoverStatusReportBuilder.builder().build();
 
-    private final Ports ports;
-    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
-    private final RequesterLookup requesters;
-    private final Consumer<TestId> enqueue;
-    private final KubernetesEvents events;
+  private final Ports ports;
+  private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
+  private final RequesterLookup requesters;
+  private final Consumer<TestId> enqueue;
+  private final KubernetesEvents events;
 
-    /**
-     * @param enqueue enqueues a test
-     */
-    TestProgress(
-            Ports ports,
-            ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
-            RequesterLookup requesters,
-            Consumer<TestId> enqueue) {
-        this.ports = ports;
-        this.store = store;
-        this.requesters = requesters;
-        this.enqueue = enqueue;
-        this.events = new KubernetesEvents(ports);
+  /**
+   * @param enqueue enqueues a test
+   */
+  TestProgress(
+      Ports ports,
+      ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
+      RequesterLookup requesters,
+      Consumer<TestId> enqueue) {
+    this.ports = ports;
+    this.store = store;
+    this.requesters = requesters;
+    this.enqueue = enqueue;
+    this.events = new KubernetesEvents(ports);
+  }
+
+  /** Stores a status. Returns when to requeue. */
+  Optional<Instant> enter(TestContext test, TestFailoverStatus decided) {
+    TestFailoverStatus before = test.status();
+    TestFailoverStatus next =
+        decided.of(test.group().toString()).orderedBy(requester(test, decided));
+    if (next.equals(before)) {
+      return Optional.of(test.now().plus(RECHECK));
     }
-
-    /** Stores a status. Returns when to requeue. */
-    Optional<Instant> enter(TestContext test, TestFailoverStatus decided) {
-        TestFailoverStatus before = test.status();
-        TestFailoverStatus next =
-                decided.of(test.group().toString()).orderedBy(requester(test, decided));
-        if (next.equals(before)) {
-            return Optional.of(test.now().plus(RECHECK));
-        }
-        store.writeRequestStatus(test.resource(), next);
-        if (!Objects.equals(before.phase(), next.phase())) {
-            log(test, next);
-        }
-        if (before.result() == null && next.result() != null) {
-            report(test, next, next.result());
-        }
-        enqueue.accept(test.id());
-        return Optional.empty();
+    store.writeRequestStatus(test.resource(), next);
+    if (!Objects.equals(before.phase(), next.phase())) {
+      log(test, next);
     }
-
-    /** Null until an API server has verified the name. */
-    private @Nullable String requester(TestContext test, TestFailoverStatus next) {
-        if (test.status().orderedBy() != null) {
-            return test.status().orderedBy();
-        }
-        TestId id = test.id();
-        ObjectRef ref =
-                new ObjectRef(id.cluster(), ResourceKind.TEST_FAILOVER, id.namespace(), id.name());
-        requesters.lookUp(ref, test.fact());
-        boolean ends = test.status().result() == null && next.result() != null;
-        return (ends ? requesters.awaitOf(ref, test.fact()) : requesters.of(ref, test.fact()))
-                .orElse(null);
+    if (before.result() == null && next.result() != null) {
+      report(test, next, next.result());
     }
+    enqueue.accept(test.id());
+    return Optional.empty();
+  }
 
-    Optional<Instant> refuse(TestContext test, String why) {
-        return enter(test, TestFailoverPolicy.refused(test.status(), why, test.now()));
+  /** Null until an API server has verified the name. */
+  private @Nullable String requester(TestContext test, TestFailoverStatus next) {
+    if (test.status().orderedBy() != null) {
+      return test.status().orderedBy();
     }
+    TestId id = test.id();
+    ObjectRef ref =
+        new ObjectRef(id.cluster(), ResourceKind.TEST_FAILOVER, id.namespace(), id.name());
+    requesters.lookUp(ref, test.fact());
+    boolean ends = test.status().result() == null && next.result() != null;
+    return (ends ? requesters.awaitOf(ref, test.fact()) : requesters.of(ref, test.fact()))
+        .orElse(null);
+  }
 
-    /** Ends a test that could not begin. Its result does not count for the group. */
-    Optional<Instant> abandon(TestContext test, String why) {
-        return enter(test, TestFailoverPolicy.notBegun(test.status(), why, test.now()));
-    }
+  Optional<Instant> refuse(TestContext test, String why) {
+    return enter(test, TestFailoverPolicy.refused(test.status(), why, test.now()));
+  }
 
-    private void publish(TestContext test, TestFailoverStatus next, String result) {
-        GroupId group = test.group();
-        Report report = next.report() == null ? NOTHING : next.report();
-        WritePause pause = next.writePause();
-        TestFailoverEnded record =
-                new TestFailoverEnded(
-                        group.namespace(),
-                        group.name(),
-                        test.id().toString(),
-                        test.uid(),
-                        result,
-                        String.valueOf(next.message()),
-                        test.now(),
-                        next.cluster(),
-                        report.inconclusive(),
-                        pause == null ? null : pause.milliseconds(),
-                        report.recoverySeconds(),
-                        report.estimateSeconds(),
-                        TestMachines.machines(next).stream()
-                                .map(vm -> new Part(vm.name(), vm.state(), vm.message()))
-                                .toList(),
-                        TestEvaluation.probes(next).stream()
-                                .map(
-                                        probe ->
-                                                new Part(
-                                                        probe.name(),
-                                                        probe.state(),
-                                                        probe.message()))
-                                .toList(),
-                        next.orderedBy());
-        EventHeaders headers =
-                new EventHeaders(
-                        UUID.randomUUID().toString(),
-                        EventType.TEST_FAILOVER_ENDED,
-                        "/clusters/quorum",
-                        group.toString(),
-                        test.now(),
-                        ports.tenant().name(),
-                        null,
-                        test.uid());
-        ports.writer()
-                .publish(
-                        Topics.operations(ports.tenant().name()), group.toString(), record, headers)
-                .onFailure(
-                        e ->
-                                LOG.atWarn()
-                                        .addKeyValue("tenant", ports.tenant().name())
-                                        .addKeyValue("test", test.id())
-                                        .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("failed to publish test report"));
-    }
+  /** Ends a test that could not begin. Its result does not count for the group. */
+  Optional<Instant> abandon(TestContext test, String why) {
+    return enter(test, TestFailoverPolicy.notBegun(test.status(), why, test.now()));
+  }
 
-    private void log(TestContext test, TestFailoverStatus next) {
-        LOG.atInfo()
-                .addKeyValue("tenant", ports.tenant().name())
-                .addKeyValue("group", test.group())
-                .addKeyValue("test", test.id())
-                .addKeyValue("from", test.status().phase())
-                .addKeyValue("to", next.phase())
-                .addKeyValue("reason", next.message())
-                .log("test failover step");
-    }
+  private void publish(TestContext test, TestFailoverStatus next, String result) {
+    GroupId group = test.group();
+    Report report = next.report() == null ? NOTHING : next.report();
+    WritePause pause = next.writePause();
+    TestFailoverEnded record =
+        new TestFailoverEnded(
+            group.namespace(),
+            group.name(),
+            test.id().toString(),
+            test.uid(),
+            result,
+            String.valueOf(next.message()),
+            test.now(),
+            next.cluster(),
+            report.inconclusive(),
+            pause == null ? null : pause.milliseconds(),
+            report.recoverySeconds(),
+            report.estimateSeconds(),
+            TestMachines.machines(next).stream()
+                .map(vm -> new Part(vm.name(), vm.state(), vm.message()))
+                .toList(),
+            TestEvaluation.probes(next).stream()
+                .map(probe -> new Part(probe.name(), probe.state(), probe.message()))
+                .toList(),
+            next.orderedBy());
+    EventHeaders headers =
+        new EventHeaders(
+            UUID.randomUUID().toString(),
+            EventType.TEST_FAILOVER_ENDED,
+            "/clusters/quorum",
+            group.toString(),
+            test.now(),
+            ports.tenant().name(),
+            null,
+            test.uid());
+    ports
+        .writer()
+        .publish(Topics.operations(ports.tenant().name()), group.toString(), record, headers)
+        .onFailure(
+            e ->
+                LOG.atWarn()
+                    .addKeyValue("tenant", ports.tenant().name())
+                    .addKeyValue("test", test.id())
+                    .addKeyValue("reason", String.valueOf(e.getMessage()))
+                    .log("failed to publish test report"));
+  }
 
-    private void report(TestContext test, TestFailoverStatus next, String result) {
-        publish(test, next, result);
-        events.write(
-                ports.cluster(test.id().cluster()),
-                new KubernetesEvents.InvolvedObject(
-                        ResourceKind.TEST_FAILOVER,
-                        test.id().namespace(),
-                        test.id().name(),
-                        test.uid()),
-                "Test" + result,
-                next.message()
-                        + "\nRequested by "
-                        + Objects.requireNonNullElse(next.orderedBy(), "unknown"),
-                result.equals(TestFailoverPolicy.FAILED),
-                test.now());
-    }
+  private void log(TestContext test, TestFailoverStatus next) {
+    LOG.atInfo()
+        .addKeyValue("tenant", ports.tenant().name())
+        .addKeyValue("group", test.group())
+        .addKeyValue("test", test.id())
+        .addKeyValue("from", test.status().phase())
+        .addKeyValue("to", next.phase())
+        .addKeyValue("reason", next.message())
+        .log("test failover step");
+  }
+
+  private void report(TestContext test, TestFailoverStatus next, String result) {
+    publish(test, next, result);
+    events.write(
+        ports.cluster(test.id().cluster()),
+        new KubernetesEvents.InvolvedObject(
+            ResourceKind.TEST_FAILOVER, test.id().namespace(), test.id().name(), test.uid()),
+        "Test" + result,
+        next.message()
+            + "\nRequested by "
+            + Objects.requireNonNullElse(next.orderedBy(), "unknown"),
+        result.equals(TestFailoverPolicy.FAILED),
+        test.now());
+  }
 }

@@ -23,133 +23,125 @@ import java.util.Optional;
  */
 final class TestQueue {
 
-    /** Whether a test may request its snapshots. */
-    sealed interface Turn {
+  /** Whether a test may request its snapshots. */
+  sealed interface Turn {
 
-        record Now() implements Turn {}
+    record Now() implements Turn {}
 
-        record Later(String waitsFor) implements Turn {}
+    record Later(String waitsFor) implements Turn {}
 
-        record Never(String why) implements Turn {}
+    record Never(String why) implements Turn {}
+  }
+
+  private final Ports ports;
+  private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
+  private final GroupViews views;
+
+  TestQueue(
+      Ports ports, ResourceStore<TestFailoverSpec, TestFailoverStatus> store, GroupViews views) {
+    this.ports = ports;
+    this.store = store;
+    this.views = views;
+  }
+
+  Turn of(TestContext test) {
+    if (test.isWaiting()) {
+      Optional<GroupId> moves = views.groups().stream().filter(views::isInOperation).findFirst();
+      if (moves.isPresent()) {
+        return new Turn.Later("waiting for the failover of " + moves.get());
+      }
     }
-
-    private final Ports ports;
-    private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
-    private final GroupViews views;
-
-    TestQueue(
-            Ports ports,
-            ResourceStore<TestFailoverSpec, TestFailoverStatus> store,
-            GroupViews views) {
-        this.ports = ports;
-        this.store = store;
-        this.views = views;
-    }
-
-    Turn of(TestContext test) {
-        if (test.isWaiting()) {
-            Optional<GroupId> moves =
-                    views.groups().stream().filter(views::isInOperation).findFirst();
-            if (moves.isPresent()) {
-                return new Turn.Later("waiting for the failover of " + moves.get());
-            }
+    for (var resource : store.cachedEverywhere()) {
+      TestId other = TestId.of(resource);
+      if (!other.equals(test.id())) {
+        Optional<String> first = waitsFor(test, other, resource);
+        if (first.isPresent()) {
+          return new Turn.Later(first.get());
         }
-        for (var resource : store.cachedEverywhere()) {
-            TestId other = TestId.of(resource);
-            if (!other.equals(test.id())) {
-                Optional<String> first = waitsFor(test, other, resource);
-                if (first.isPresent()) {
-                    return new Turn.Later(first.get());
-                }
-            }
-        }
-        String site = TestPreparation.site(test.observed()).orElseThrow().name();
-        return in(ports.cluster(site), test.namespace(), test.owner());
+      }
     }
+    String site = TestPreparation.site(test.observed()).orElseThrow().name();
+    return in(ports.cluster(site), test.namespace(), test.owner());
+  }
 
-    private static Optional<String> waitsFor(
-            TestContext test,
-            TestId other,
-            TypedResource<TestFailoverSpec, TestFailoverStatus> resource) {
-        TestFailoverStatus status = resource.status();
-        WritePause pause = status.writePause();
-        if (pause != null && pause.until() == null) {
-            return Optional.of("waiting for the snapshot of " + other);
-        }
-        if (test.isWaiting() && status.cluster() != null && status.result() == null) {
-            return Optional.of("waiting for test " + other + " to finish");
-        }
-        boolean hasNamespace =
-                status.cluster() != null
-                        && status.removedAt() == null
-                        && resource.specMatches(
-                                spec ->
-                                        test.namespace().equals(spec.testNamespace())
-                                                && !(other.isOnQuorum()
-                                                        && isOfSameRun(test, spec)));
-        return hasNamespace
-                ? Optional.of(
-                        "waiting for namespace %s, which is in use by %s"
-                                .formatted(test.namespace(), other))
-                : Optional.empty();
+  private static Optional<String> waitsFor(
+      TestContext test,
+      TestId other,
+      TypedResource<TestFailoverSpec, TestFailoverStatus> resource) {
+    TestFailoverStatus status = resource.status();
+    WritePause pause = status.writePause();
+    if (pause != null && pause.until() == null) {
+      return Optional.of("waiting for the snapshot of " + other);
     }
+    if (test.isWaiting() && status.cluster() != null && status.result() == null) {
+      return Optional.of("waiting for test " + other + " to finish");
+    }
+    boolean hasNamespace =
+        status.cluster() != null
+            && status.removedAt() == null
+            && resource.specMatches(
+                spec ->
+                    test.namespace().equals(spec.testNamespace())
+                        && !(other.isOnQuorum() && isOfSameRun(test, spec)));
+    return hasNamespace
+        ? Optional.of(
+            "waiting for namespace %s, which is in use by %s".formatted(test.namespace(), other))
+        : Optional.empty();
+  }
 
-    private static boolean isOfSameRun(TestContext test, TestFailoverSpec other) {
-        TestFailoverSpec.Shared theirs = other.shared();
-        return theirs != null
-                && test.shared().filter(ours -> ours.runUid().equals(theirs.runUid())).isPresent();
-    }
+  private static boolean isOfSameRun(TestContext test, TestFailoverSpec other) {
+    TestFailoverSpec.Shared theirs = other.shared();
+    return theirs != null
+        && test.shared().filter(ours -> ours.runUid().equals(theirs.runUid())).isPresent();
+  }
 
-    /** Whether a namespace is free for the test with this uid. */
-    static Turn in(KubernetesApi site, String namespace, String test) {
-        Optional<String> owner;
-        try {
-            owner = new TestObjects(site, namespace, test).namespaceOf();
-        } catch (KubernetesFailure failure) {
-            if (failure.reason() != Reason.FORBIDDEN) {
-                throw failure;
-            }
-            return new Turn.Never(
-                    exists(site, namespace)
-                            ? taken(site, namespace)
-                            : notPermitted(site, namespace));
-        }
-        if (owner.isEmpty() || owner.get().equals(test)) {
-            // RBAC cannot restrict create to names, so only this permission shows that the name is
-            // granted.
-            return await(site.isAllowed("delete", ResourceKind.NAMESPACE, namespace, namespace))
-                    ? new Turn.Now()
-                    : new Turn.Never(notPermitted(site, namespace));
-        }
-        return owner.get().isEmpty()
-                ? new Turn.Never(taken(site, namespace))
-                : new Turn.Later(
-                        "waiting for namespace %s, which is in use by another test"
-                                .formatted(namespace));
+  /** Whether a namespace is free for the test with this uid. */
+  static Turn in(KubernetesApi site, String namespace, String test) {
+    Optional<String> owner;
+    try {
+      owner = new TestObjects(site, namespace, test).namespaceOf();
+    } catch (KubernetesFailure failure) {
+      if (failure.reason() != Reason.FORBIDDEN) {
+        throw failure;
+      }
+      return new Turn.Never(
+          exists(site, namespace) ? taken(site, namespace) : notPermitted(site, namespace));
     }
+    if (owner.isEmpty() || owner.get().equals(test)) {
+      // RBAC cannot restrict create to names, so only this permission shows that the name is
+      // granted.
+      return await(site.isAllowed("delete", ResourceKind.NAMESPACE, namespace, namespace))
+          ? new Turn.Now()
+          : new Turn.Never(notPermitted(site, namespace));
+    }
+    return owner.get().isEmpty()
+        ? new Turn.Never(taken(site, namespace))
+        : new Turn.Later(
+            "waiting for namespace %s, which is in use by another test".formatted(namespace));
+  }
 
-    private static String notPermitted(KubernetesApi site, String namespace) {
-        return ("the control plane is not permitted to create and delete namespace %s on %s."
-                        + " Omit testNamespace, or add this name next to dr-test-isolated in rbac-workload.yaml")
-                .formatted(namespace, site.name());
-    }
+  private static String notPermitted(KubernetesApi site, String namespace) {
+    return ("the control plane is not permitted to create and delete namespace %s on %s."
+            + " Omit testNamespace, or add this name next to dr-test-isolated in rbac-workload.yaml")
+        .formatted(namespace, site.name());
+  }
 
-    private static String taken(KubernetesApi site, String namespace) {
-        return ("namespace %s already exists on %s, but a test creates and deletes its own namespace."
-                        + " Omit testNamespace, or set it to a namespace that does not exist")
-                .formatted(namespace, site.name());
-    }
+  private static String taken(KubernetesApi site, String namespace) {
+    return ("namespace %s already exists on %s, but a test creates and deletes its own namespace."
+            + " Omit testNamespace, or set it to a namespace that does not exist")
+        .formatted(namespace, site.name());
+  }
 
-    /**
-     * Whether a namespace exists. An account that may not read it can still read the ServiceAccount
-     * that each namespace has, and VMs.
-     */
-    private static boolean exists(KubernetesApi site, String namespace) {
-        try {
-            return await(site.get(ResourceKind.SERVICE_ACCOUNT, namespace, "default")).isPresent()
-                    || !await(site.list(ResourceKind.VIRTUAL_MACHINE, namespace, null)).isEmpty();
-        } catch (KubernetesFailure unknown) {
-            return false;
-        }
+  /**
+   * Whether a namespace exists. An account that may not read it can still read the ServiceAccount
+   * that each namespace has, and VMs.
+   */
+  private static boolean exists(KubernetesApi site, String namespace) {
+    try {
+      return await(site.get(ResourceKind.SERVICE_ACCOUNT, namespace, "default")).isPresent()
+          || !await(site.list(ResourceKind.VIRTUAL_MACHINE, namespace, null)).isEmpty();
+    } catch (KubernetesFailure unknown) {
+      return false;
     }
+  }
 }

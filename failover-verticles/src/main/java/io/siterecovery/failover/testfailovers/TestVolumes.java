@@ -13,41 +13,33 @@ import java.util.Set;
 /** Restores a group's disks from their snapshots into the test namespace. */
 final class TestVolumes {
 
-    void create(TestContext test, TestObjects objects, LinstorApi linstor) {
-        TestFailoverStatus status = test.status();
-        String snapshot = Objects.requireNonNull(status.snapshot());
-        List<LinstorApi.Snapshot> taken = linstor.snapshots(SnapshotRequest.resources(status));
-        objects.createNamespace();
-        Set<String> made = new LinkedHashSet<>();
-        for (Disk disk : SnapshotRequest.disks(status)) {
-            if (made.add(disk.copy())) {
-                linstor.restore(
-                        disk.resource(),
-                        snapshot,
-                        disk.node(),
-                        disk.copy(),
-                        test.uid(),
-                        Map.of(
-                                "namespace",
-                                test.namespace(),
-                                "name",
-                                test.names().of(disk.claim())));
-            }
-            objects.createDisk(disk, test.group().namespace(), size(disk, snapshot, taken));
-        }
+  void create(TestContext test, TestObjects objects, LinstorApi linstor) {
+    TestFailoverStatus status = test.status();
+    String snapshot = Objects.requireNonNull(status.snapshot());
+    List<LinstorApi.Snapshot> taken = linstor.snapshots(SnapshotRequest.resources(status));
+    objects.createNamespace();
+    Set<String> made = new LinkedHashSet<>();
+    for (Disk disk : SnapshotRequest.disks(status)) {
+      if (made.add(disk.copy())) {
+        linstor.restore(
+            disk.resource(),
+            snapshot,
+            disk.node(),
+            disk.copy(),
+            test.uid(),
+            Map.of("namespace", test.namespace(), "name", test.names().of(disk.claim())));
+      }
+      objects.createDisk(disk, test.group().namespace(), size(disk, snapshot, taken));
     }
+  }
 
-    private static long size(Disk disk, String snapshot, List<LinstorApi.Snapshot> taken) {
-        return taken.stream()
-                .filter(s -> s.name().equals(snapshot) && s.resource().equals(disk.resource()))
-                .map(s -> s.sizesKib().get(disk.volume()))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new LinstorRefusal(
-                                        "the snapshot of "
-                                                + disk.resource()
-                                                + " no longer exists"));
-    }
+  private static long size(Disk disk, String snapshot, List<LinstorApi.Snapshot> taken) {
+    return taken.stream()
+        .filter(s -> s.name().equals(snapshot) && s.resource().equals(disk.resource()))
+        .map(s -> s.sizesKib().get(disk.volume()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseThrow(
+            () -> new LinstorRefusal("the snapshot of " + disk.resource() + " no longer exists"));
+  }
 }

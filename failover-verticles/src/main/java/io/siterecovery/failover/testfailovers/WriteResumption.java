@@ -24,101 +24,98 @@ import org.slf4j.LoggerFactory;
  */
 final class WriteResumption {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WriteResumption.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WriteResumption.class);
 
-    /** LINSTOR is usually faster. Production is blocked, so the retry must follow soon. */
-    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+  /** LINSTOR is usually faster. Production is blocked, so the retry must follow soon. */
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /**
-     * Time for the node agents to confirm that a disk accepts writes, before it is resumed again.
-     */
-    private static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(5);
+  /** Time for the node agents to confirm that a disk accepts writes, before it is resumed again. */
+  private static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(5);
 
-    private static final class Disk {
-        private boolean shortCallInFlight;
-        private boolean longCallInFlight;
-        private boolean hangs;
-        private boolean warned;
-        private Instant respondedAt = Instant.MIN;
+  private static final class Disk {
+    private boolean shortCallInFlight;
+    private boolean longCallInFlight;
+    private boolean hangs;
+    private boolean warned;
+    private Instant respondedAt = Instant.MIN;
+  }
+
+  private final Supplier<Instant> clock;
+  private final Map<String, Disk> disks = new HashMap<>();
+  private int calls;
+
+  WriteResumption(Supplier<Instant> clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * Sends the calls that are due, without waiting. Call every second until writes have resumed.
+   *
+   * @param suspended whether the node agents report a disk as suspended
+   */
+  void resume(LinstorApi linstor, Collection<String> resources, Predicate<String> suspended) {
+    for (String resource : resources) {
+      Disk disk = disks.computeIfAbsent(resource, _ -> new Disk());
+      Duration pause = suspended.test(resource) ? RETRY : CONFIRMATION_DELAY;
+      if (clock.get().isBefore(disk.respondedAt.plus(pause))) {
+        continue;
+      }
+      if (!disk.shortCallInFlight) {
+        disk.shortCallInFlight = true;
+        Instant sent = clock.get();
+        linstor
+            .resumeWrites(resource, mark(), SHORT_TIMEOUT)
+            .onComplete(
+                response -> {
+                  disk.shortCallInFlight = false;
+                  disk.hangs = !clock.get().isBefore(sent.plus(SHORT_TIMEOUT));
+                  onResponse(resource, disk, response);
+                });
+      }
+      if (disk.hangs && !disk.longCallInFlight) {
+        disk.longCallInFlight = true;
+        linstor
+            .resumeWrites(resource, mark(), LinstorApi.DEADLINE)
+            .onComplete(
+                response -> {
+                  disk.longCallInFlight = false;
+                  onResponse(resource, disk, response);
+                });
+      }
     }
+  }
 
-    private final Supplier<Instant> clock;
-    private final Map<String, Disk> disks = new HashMap<>();
-    private int calls;
+  private String mark() {
+    return clock.get() + " " + ++calls;
+  }
 
-    WriteResumption(Supplier<Instant> clock) {
-        this.clock = clock;
+  private void onResponse(String resource, Disk disk, AsyncResult<?> response) {
+    if (response.succeeded()) {
+      disk.respondedAt = clock.get();
+      disk.hangs = false;
+      disk.warned = false;
+    } else if (!disk.warned) {
+      disk.warned = true;
+      LOG.atWarn()
+          .addKeyValue("resource", resource)
+          .addKeyValue("reason", response.cause().getMessage())
+          .log("LINSTOR failed to resume writes; retrying");
     }
+  }
 
-    /**
-     * Sends the calls that are due, without waiting. Call every second until writes have resumed.
-     *
-     * @param suspended whether the node agents report a disk as suspended
-     */
-    void resume(LinstorApi linstor, Collection<String> resources, Predicate<String> suspended) {
-        for (String resource : resources) {
-            Disk disk = disks.computeIfAbsent(resource, _ -> new Disk());
-            Duration pause = suspended.test(resource) ? RETRY : CONFIRMATION_DELAY;
-            if (clock.get().isBefore(disk.respondedAt.plus(pause))) {
-                continue;
-            }
-            if (!disk.shortCallInFlight) {
-                disk.shortCallInFlight = true;
-                Instant sent = clock.get();
-                linstor.resumeWrites(resource, mark(), SHORT_TIMEOUT)
-                        .onComplete(
-                                response -> {
-                                    disk.shortCallInFlight = false;
-                                    disk.hangs = !clock.get().isBefore(sent.plus(SHORT_TIMEOUT));
-                                    onResponse(resource, disk, response);
-                                });
-            }
-            if (disk.hangs && !disk.longCallInFlight) {
-                disk.longCallInFlight = true;
-                linstor.resumeWrites(resource, mark(), LinstorApi.DEADLINE)
-                        .onComplete(
-                                response -> {
-                                    disk.longCallInFlight = false;
-                                    onResponse(resource, disk, response);
-                                });
-            }
-        }
-    }
+  /** When LINSTOR had resumed all of these; empty if it has not. */
+  Optional<Instant> resumedAt(Collection<String> resources) {
+    return responseTimes(resources).min(Comparator.naturalOrder()).filter(Instant.MIN::isBefore);
+  }
 
-    private String mark() {
-        return clock.get() + " " + ++calls;
-    }
+  /** LINSTOR's latest response for any of these; {@link Instant#MIN} if there was none. */
+  Instant lastResponse(Collection<String> resources) {
+    return responseTimes(resources).max(Comparator.naturalOrder()).orElse(Instant.MIN);
+  }
 
-    private void onResponse(String resource, Disk disk, AsyncResult<?> response) {
-        if (response.succeeded()) {
-            disk.respondedAt = clock.get();
-            disk.hangs = false;
-            disk.warned = false;
-        } else if (!disk.warned) {
-            disk.warned = true;
-            LOG.atWarn()
-                    .addKeyValue("resource", resource)
-                    .addKeyValue("reason", response.cause().getMessage())
-                    .log("LINSTOR failed to resume writes; retrying");
-        }
-    }
-
-    /** When LINSTOR had resumed all of these; empty if it has not. */
-    Optional<Instant> resumedAt(Collection<String> resources) {
-        return responseTimes(resources)
-                .min(Comparator.naturalOrder())
-                .filter(Instant.MIN::isBefore);
-    }
-
-    /** LINSTOR's latest response for any of these; {@link Instant#MIN} if there was none. */
-    Instant lastResponse(Collection<String> resources) {
-        return responseTimes(resources).max(Comparator.naturalOrder()).orElse(Instant.MIN);
-    }
-
-    private Stream<Instant> responseTimes(Collection<String> resources) {
-        return resources.stream()
-                .map(resource -> disks.getOrDefault(resource, new Disk()).respondedAt);
-    }
+  private Stream<Instant> responseTimes(Collection<String> resources) {
+    return resources.stream().map(resource -> disks.getOrDefault(resource, new Disk()).respondedAt);
+  }
 }

@@ -20,86 +20,84 @@ import java.util.stream.Collectors;
  */
 final class WriteWatch {
 
-    /** The reason that DRBD reports for writes that were suspended by a command. */
-    private static final String SUSPENDED_BY_USER = "user";
+  /** The reason that DRBD reports for writes that were suspended by a command. */
+  private static final String SUSPENDED_BY_USER = "user";
 
-    /** The clocks of the broker and of this process may differ by this much. */
-    private static final Duration SKEW = Duration.ofSeconds(1);
+  /** The clocks of the broker and of this process may differ by this much. */
+  private static final Duration SKEW = Duration.ofSeconds(1);
 
-    private final TenantView view;
-    private final GroupViews views;
-    private final Map<String, Instant> suspendedSince = new HashMap<>();
-    private final Set<String> suspended = new HashSet<>();
-    private long longest;
+  private final TenantView view;
+  private final GroupViews views;
+  private final Map<String, Instant> suspendedSince = new HashMap<>();
+  private final Set<String> suspended = new HashSet<>();
+  private long longest;
 
-    WriteWatch(TenantView view, GroupViews views) {
-        this.view = view;
-        this.views = views;
-    }
+  WriteWatch(TenantView view, GroupViews views) {
+    this.view = view;
+    this.views = views;
+  }
 
-    /**
-     * Whether the disks accept writes now.
-     *
-     * @param since the time of LINSTOR's last response; earlier reports do not count
-     */
-    Writes observe(Collection<String> resources, Instant since, Instant now) {
-        Set<String> reporting =
-                views.reportingAgents(now).stream()
-                        .map(s -> s.site().name() + "/" + s.node())
-                        .collect(Collectors.toSet());
-        suspended.clear();
-        boolean current = true;
-        for (String resource : resources) {
-            boolean reported = false;
-            for (RoutedDrbdState report : view.drbd(resource)) {
-                DrbdResourceState state = report.state();
-                String node = report.cluster() + "/" + state.node();
-                boolean held = state.suspended().contains(SUSPENDED_BY_USER);
-                measure(node + " " + resource, held, state.observedAt());
-                if (reporting.contains(node)) {
-                    if (held) {
-                        suspended.add(resource);
-                    }
-                    current &= isCurrent(report, since);
-                    reported = true;
-                }
-            }
-            current &= reported;
+  /**
+   * Whether the disks accept writes now.
+   *
+   * @param since the time of LINSTOR's last response; earlier reports do not count
+   */
+  Writes observe(Collection<String> resources, Instant since, Instant now) {
+    Set<String> reporting =
+        views.reportingAgents(now).stream()
+            .map(s -> s.site().name() + "/" + s.node())
+            .collect(Collectors.toSet());
+    suspended.clear();
+    boolean current = true;
+    for (String resource : resources) {
+      boolean reported = false;
+      for (RoutedDrbdState report : view.drbd(resource)) {
+        DrbdResourceState state = report.state();
+        String node = report.cluster() + "/" + state.node();
+        boolean held = state.suspended().contains(SUSPENDED_BY_USER);
+        measure(node + " " + resource, held, state.observedAt());
+        if (reporting.contains(node)) {
+          if (held) {
+            suspended.add(resource);
+          }
+          current &= isCurrent(report, since);
+          reported = true;
         }
-        if (!suspended.isEmpty()) {
-            return Writes.SUSPENDED;
-        }
-        return current ? Writes.RUNNING : Writes.UNKNOWN;
+      }
+      current &= reported;
     }
+    if (!suspended.isEmpty()) {
+      return Writes.SUSPENDED;
+    }
+    return current ? Writes.RUNNING : Writes.UNKNOWN;
+  }
 
-    /** Whether an agent reported this disk as suspended at the last check. */
-    boolean isSuspended(String resource) {
-        return suspended.contains(resource);
-    }
+  /** Whether an agent reported this disk as suspended at the last check. */
+  boolean isSuspended(String resource) {
+    return suspended.contains(resource);
+  }
 
-    /** Whether the agent's state is current, as confirmed by a later heartbeat. */
-    private boolean isCurrent(RoutedDrbdState report, Instant since) {
-        return view.heartbeat(report.cluster(), report.state().node())
-                .filter(
-                        heartbeat ->
-                                heartbeat.complete()
-                                        && heartbeat.appendedAt().isAfter(since.plus(SKEW)))
-                .isPresent();
-    }
+  /** Whether the agent's state is current, as confirmed by a later heartbeat. */
+  private boolean isCurrent(RoutedDrbdState report, Instant since) {
+    return view.heartbeat(report.cluster(), report.state().node())
+        .filter(
+            heartbeat -> heartbeat.complete() && heartbeat.appendedAt().isAfter(since.plus(SKEW)))
+        .isPresent();
+  }
 
-    private void measure(String disk, boolean held, Instant at) {
-        if (held) {
-            suspendedSince.putIfAbsent(disk, at);
-        } else {
-            Instant from = suspendedSince.remove(disk);
-            if (from != null) {
-                longest = Math.max(longest, Duration.between(from, at).toMillis());
-            }
-        }
+  private void measure(String disk, boolean held, Instant at) {
+    if (held) {
+      suspendedSince.putIfAbsent(disk, at);
+    } else {
+      Instant from = suspendedSince.remove(disk);
+      if (from != null) {
+        longest = Math.max(longest, Duration.between(from, at).toMillis());
+      }
     }
+  }
 
-    /** The longest pause of any disk; zero if it was too short to measure. */
-    long longestMillis() {
-        return longest;
-    }
+  /** The longest pause of any disk; zero if it was too short to measure. */
+  long longestMillis() {
+    return longest;
+  }
 }

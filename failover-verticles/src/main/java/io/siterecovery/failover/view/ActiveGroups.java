@@ -9,7 +9,7 @@ package io.siterecovery.failover.view;
  * @param riskUnknown whether the data at risk of any group has no known upper bound
  */
 public record ActiveGroups(
-        int groups, int machines, int inOperation, long atRisk, boolean riskUnknown) {
+    int groups, int machines, int inOperation, long atRisk, boolean riskUnknown) {
 
-    public static final ActiveGroups NONE = new ActiveGroups(0, 0, 0, 0, false);
+  public static final ActiveGroups NONE = new ActiveGroups(0, 0, 0, 0, false);
 }

@@ -16,79 +16,72 @@ import java.util.stream.Stream;
 /** Classifies the disks that a VM has at one site and its definition at the other site lacks. */
 public record AddedDisks(TenantView view, List<Site> sites) {
 
-    /**
-     * Whether the disk cannot reach the other site, or has not yet, so that the VM there goes
-     * without it. The VM is then recovered from its other disks.
-     */
-    public boolean staysAt(Site site, Member member, Disk disk) {
-        DiskChanges changes = changes(site, member);
-        return disk.hasVolume()
-                ? changes.isExtra(disk.claim())
-                        && (!isReplicated(disk) || awaitsFirstSync(disk, other(site)))
-                : changes.added().contains(disk.claim());
-    }
+  /**
+   * Whether the disk cannot reach the other site, or has not yet, so that the VM there goes without
+   * it. The VM is then recovered from its other disks.
+   */
+  public boolean staysAt(Site site, Member member, Disk disk) {
+    DiskChanges changes = changes(site, member);
+    return disk.hasVolume()
+        ? changes.isExtra(disk.claim())
+            && (!isReplicated(disk) || awaitsFirstSync(disk, other(site)))
+        : changes.added().contains(disk.claim());
+  }
 
-    /** Whether the disk may have taken over the data of one that the other site's VM still has. */
-    public boolean isReplacement(Site site, Member member, Disk disk) {
-        DiskChanges changes = changes(site, member);
-        return disk.hasVolume() && changes.replaces() && changes.added().contains(disk.claim());
-    }
+  /** Whether the disk may have taken over the data of one that the other site's VM still has. */
+  public boolean isReplacement(Site site, Member member, Disk disk) {
+    DiskChanges changes = changes(site, member);
+    return disk.hasVolume() && changes.replaces() && changes.added().contains(disk.claim());
+  }
 
-    /**
-     * The disks whose data a failover from this site would leave behind. A site that is lost may
-     * have created a PVC without reporting it.
-     */
-    Stream<GroupVolume> omitted(Site site, Member member) {
-        DiskChanges changes = changes(site, member);
-        return member.disks().stream()
-                .filter(disk -> changes.isExtra(disk.claim()))
-                .filter(disk -> disk.hasVolume() || (disk.pvc().isEmpty() && !site.known()))
-                .map(
-                        disk ->
-                                new GroupVolume(
-                                        member.name(),
-                                        disk.claim(),
-                                        Optional.empty(),
-                                        0,
-                                        "the VM on %s does not have this disk"
-                                                .formatted(other(site).cluster())));
-    }
+  /**
+   * The disks whose data a failover from this site would leave behind. A site that is lost may have
+   * created a PVC without reporting it.
+   */
+  Stream<GroupVolume> omitted(Site site, Member member) {
+    DiskChanges changes = changes(site, member);
+    return member.disks().stream()
+        .filter(disk -> changes.isExtra(disk.claim()))
+        .filter(disk -> disk.hasVolume() || (disk.pvc().isEmpty() && !site.known()))
+        .map(
+            disk ->
+                new GroupVolume(
+                    member.name(),
+                    disk.claim(),
+                    Optional.empty(),
+                    0,
+                    "the VM on %s does not have this disk".formatted(other(site).cluster())));
+  }
 
-    private boolean isReplicated(Disk disk) {
-        return disk.isOfDrbdOperator()
-                || (disk.pvc().filter(pvc -> Boolean.TRUE.equals(pvc.sharedFiles())).isEmpty()
-                        && !MemberDisks.isLocal(
-                                view,
-                                sites.stream().map(site -> site.cluster().name()).toList(),
-                                disk));
-    }
+  private boolean isReplicated(Disk disk) {
+    return disk.isOfDrbdOperator()
+        || (disk.pvc().filter(pvc -> Boolean.TRUE.equals(pvc.sharedFiles())).isEmpty()
+            && !MemberDisks.isLocal(
+                view, sites.stream().map(site -> site.cluster().name()).toList(), disk));
+  }
 
-    /** The last reports of a lost site prove nothing, and the surviving VM needs all its disks. */
-    private boolean awaitsFirstSync(Disk disk, Site other) {
-        return other.known()
-                && disk.pv()
-                        .map(PersistentVolumeFact::volumeHandle)
-                        .filter(handle -> isUpToDate(VolumeHandle.of(handle), other))
-                        .isEmpty();
-    }
+  /** The last reports of a lost site prove nothing, and the surviving VM needs all its disks. */
+  private boolean awaitsFirstSync(Disk disk, Site other) {
+    return other.known()
+        && disk.pv()
+            .map(PersistentVolumeFact::volumeHandle)
+            .filter(handle -> isUpToDate(VolumeHandle.of(handle), other))
+            .isEmpty();
+  }
 
-    private boolean isUpToDate(VolumeHandle handle, Site site) {
-        return view.drbd(handle.resource()).stream()
-                .filter(replica -> replica.cluster().equals(site.cluster().name()))
-                .flatMap(replica -> replica.state().volumes().stream())
-                .anyMatch(
-                        volume ->
-                                volume.volume() == handle.number()
-                                        && volume.disk().is(DiskState.UP_TO_DATE));
-    }
+  private boolean isUpToDate(VolumeHandle handle, Site site) {
+    return view.drbd(handle.resource()).stream()
+        .filter(replica -> replica.cluster().equals(site.cluster().name()))
+        .flatMap(replica -> replica.state().volumes().stream())
+        .anyMatch(
+            volume -> volume.volume() == handle.number() && volume.disk().is(DiskState.UP_TO_DATE));
+  }
 
-    private DiskChanges changes(Site site, Member member) {
-        return DiskChanges.of(member.vm(), other(site).member(member.name()).flatMap(Member::vm));
-    }
+  private DiskChanges changes(Site site, Member member) {
+    return DiskChanges.of(member.vm(), other(site).member(member.name()).flatMap(Member::vm));
+  }
 
-    private Site other(Site site) {
-        return sites.getFirst().cluster().equals(site.cluster())
-                ? sites.getLast()
-                : sites.getFirst();
-    }
+  private Site other(Site site) {
+    return sites.getFirst().cluster().equals(site.cluster()) ? sites.getLast() : sites.getFirst();
+  }
 }

@@ -25,202 +25,198 @@ import java.util.stream.Stream;
 /** Finds the groups of a VM, and the VMs of a group. */
 final class GroupMembership {
 
-    /**
-     * The members of the groups in one namespace.
-     *
-     * @param groups by VM
-     * @param unnamed groups without a spec, whose members are the VMs that carry their fencing
-     *     token
-     */
-    private record Roster(
-            Map<String, Set<GroupId>> groups,
-            Map<GroupId, List<String>> named,
-            Set<GroupId> unnamed) {
+  /**
+   * The members of the groups in one namespace.
+   *
+   * @param groups by VM
+   * @param unnamed groups without a spec, whose members are the VMs that carry their fencing token
+   */
+  private record Roster(
+      Map<String, Set<GroupId>> groups, Map<GroupId, List<String>> named, Set<GroupId> unnamed) {
 
-        static Roster empty() {
-            return new Roster(new HashMap<>(), new HashMap<>(), new TreeSet<>(BY_NAME));
-        }
-
-        Stream<GroupId> naming(String vm) {
-            return groups.getOrDefault(vm, Set.of()).stream();
-        }
-
-        Set<GroupId> with(Set<String> vms) {
-            Set<GroupId> found = new LinkedHashSet<>(unnamed);
-            vms.forEach(vm -> found.addAll(groups.getOrDefault(vm, Set.of())));
-            return found;
-        }
-
-        /**
-         * @param vms empty: no definition names them
-         */
-        void add(GroupId group, Optional<List<String>> vms) {
-            if (vms.isEmpty()) {
-                unnamed.add(group);
-                return;
-            }
-            named.put(group, vms.get());
-            for (String vm : vms.get()) {
-                groups.computeIfAbsent(vm, _ -> new TreeSet<>(BY_NAME)).add(group);
-            }
-        }
-
-        void remove(GroupId group) {
-            unnamed.remove(group);
-            List<String> vms = named.remove(group);
-            for (String vm : vms == null ? List.<String>of() : vms) {
-                groups.computeIfPresent(
-                        vm, (_, by) -> by.remove(group) && by.isEmpty() ? null : by);
-            }
-        }
+    static Roster empty() {
+      return new Roster(new HashMap<>(), new HashMap<>(), new TreeSet<>(BY_NAME));
     }
 
-    private static final Comparator<GroupId> BY_NAME = Comparator.comparing(GroupId::name);
-
-    private final TenantView view;
-    private final Tenant tenant;
-    private final GroupRegister register;
-    private final Map<String, Roster> byNamespace = new HashMap<>();
-
-    /** Groups whose members are reloaded on the next lookup. */
-    private final Set<GroupId> rewritten = new HashSet<>();
-
-    GroupMembership(TenantView view, Tenant tenant, GroupRegister register) {
-        this.view = view;
-        this.tenant = tenant;
-        this.register = register;
+    Stream<GroupId> naming(String vm) {
+      return groups.getOrDefault(vm, Set.of()).stream();
     }
 
-    private void forget() {
-        byNamespace.clear();
-        rewritten.clear();
-    }
-
-    /** Updates the members. Called before any reader, because a change may concern them. */
-    void changed(Change change) {
-        switch (change) {
-            case Change.Everything() -> forget();
-            case Change.Namespace(var name) -> byNamespace.remove(name);
-            case Change.GroupSpec(var group, _) -> rewritten.add(group);
-            case Change.Group(var group) -> rewritten.add(group);
-            case Change.Machines _,
-                    Change.Running _,
-                    Change.Rewritten _,
-                    Change.GroupStatus _,
-                    Change.Operation _,
-                    Change.Overtaken _,
-                    Change.HeartbeatsReceived _,
-                    Change.Resource _ -> {}
-        }
-    }
-
-    /** Groups that depend on a change. */
-    Collection<GroupId> affected(Change change) {
-        return switch (change) {
-            case Change.Everything() -> register.groups();
-            case Change.Namespace(var name) -> groupsIn(name).toList();
-            case Change.Machines(var namespace, var vms) -> with(namespace, vms);
-            case Change.Running(var namespace, var vms) -> with(namespace, vms);
-            case Change.Group(var group) -> List.of(group);
-            case Change.GroupSpec(var group, var vms) -> {
-                Set<GroupId> concerned = new LinkedHashSet<>(List.of(group));
-                concerned.addAll(of(group.namespace()).with(vms));
-                yield concerned;
-            }
-            case Change.Operation(_, var group) -> group.map(List::of).orElse(List.of());
-            case Change.Rewritten _,
-                    Change.GroupStatus _,
-                    Change.Overtaken _,
-                    Change.HeartbeatsReceived _,
-                    Change.Resource _ ->
-                    List.of();
-        };
-    }
-
-    Collection<GroupId> with(String namespace, Set<String> vms) {
-        return vms.isEmpty() ? List.of() : of(namespace).with(vms);
-    }
-
-    /** The group of a VM. */
-    Optional<GroupId> memberOf(String namespace, String vm) {
-        Roster roster = of(namespace);
-        return Stream.concat(
-                        roster.naming(vm),
-                        roster.unnamed().stream()
-                                .filter(group -> register.withFencingToken(group).contains(vm)))
-                .findFirst();
+    Set<GroupId> with(Set<String> vms) {
+      Set<GroupId> found = new LinkedHashSet<>(unnamed);
+      vms.forEach(vm -> found.addAll(groups.getOrDefault(vm, Set.of())));
+      return found;
     }
 
     /**
-     * The other group that a VM belongs to, if any. A VM belongs to the group whose fencing token
-     * it carries, otherwise to the first group that listed it.
+     * @param vms empty: no definition names them
      */
-    Optional<String> takenBy(ClusterId cluster, GroupId group, String vm) {
-        Optional<FencingToken> mark =
-                view.get(
-                                VirtualMachineFact.class,
-                                cluster.name(),
-                                ResourceKind.VIRTUAL_MACHINE,
-                                group.namespace(),
-                                vm)
-                        .map(f -> f.meta().annotations().get(ApiGroups.CLAIM))
-                        .flatMap(FencingToken::parse);
-        if (mark.isPresent()) {
-            return takenBy(mark.get(), group);
-        }
-        List<GroupId> others =
-                of(group.namespace()).naming(vm).filter(other -> !other.equals(group)).toList();
-        if (others.isEmpty()) {
-            return Optional.empty();
-        }
-        Instant since =
-                register.definition(group).map(d -> d.meta().createdAt()).orElse(Instant.MAX);
-        return others.stream()
-                .filter(
-                        other ->
-                                register.definition(other)
-                                        .filter(d -> d.meta().createdAt().isBefore(since))
-                                        .filter(d -> GroupRegister.names(d.spec()).contains(vm))
-                                        .isPresent())
-                .map(GroupId::toString)
-                .findFirst();
+    void add(GroupId group, Optional<List<String>> vms) {
+      if (vms.isEmpty()) {
+        unnamed.add(group);
+        return;
+      }
+      named.put(group, vms.get());
+      for (String vm : vms.get()) {
+        groups.computeIfAbsent(vm, _ -> new TreeSet<>(BY_NAME)).add(group);
+      }
     }
 
-    private Optional<String> takenBy(FencingToken claim, GroupId group) {
-        if (!claim.deployment().equals(tenant.name())) {
-            return Optional.of("of another deployment");
-        }
-        return claim.group().equals(group.ownershipName())
-                ? Optional.empty()
-                : Optional.of(claim.group().replaceFirst("\\.", "/"));
+    void remove(GroupId group) {
+      unnamed.remove(group);
+      List<String> vms = named.remove(group);
+      for (String vm : vms == null ? List.<String>of() : vms) {
+        groups.computeIfPresent(vm, (_, by) -> by.remove(group) && by.isEmpty() ? null : by);
+      }
     }
+  }
 
-    private Stream<GroupId> groupsIn(String namespace) {
-        return register.groups().stream().filter(g -> g.namespace().equals(namespace));
-    }
+  private static final Comparator<GroupId> BY_NAME = Comparator.comparing(GroupId::name);
 
-    private Roster of(String namespace) {
-        Roster known = byNamespace.get(namespace);
-        if (known == null) {
-            Roster roster = Roster.empty();
-            groupsIn(namespace).forEach(group -> roster.add(group, named(group)));
-            byNamespace.put(namespace, roster);
-            rewritten.removeIf(group -> group.namespace().equals(namespace));
-            return roster;
-        }
-        for (GroupId group : List.copyOf(rewritten)) {
-            if (group.namespace().equals(namespace)) {
-                rewritten.remove(group);
-                known.remove(group);
-                if (register.has(group)) {
-                    known.add(group, named(group));
-                }
-            }
-        }
-        return known;
-    }
+  private final TenantView view;
+  private final Tenant tenant;
+  private final GroupRegister register;
+  private final Map<String, Roster> byNamespace = new HashMap<>();
 
-    private Optional<List<String>> named(GroupId group) {
-        return register.named(group, register.definition(group));
+  /** Groups whose members are reloaded on the next lookup. */
+  private final Set<GroupId> rewritten = new HashSet<>();
+
+  GroupMembership(TenantView view, Tenant tenant, GroupRegister register) {
+    this.view = view;
+    this.tenant = tenant;
+    this.register = register;
+  }
+
+  private void forget() {
+    byNamespace.clear();
+    rewritten.clear();
+  }
+
+  /** Updates the members. Called before any reader, because a change may concern them. */
+  void changed(Change change) {
+    switch (change) {
+      case Change.Everything() -> forget();
+      case Change.Namespace(var name) -> byNamespace.remove(name);
+      case Change.GroupSpec(var group, _) -> rewritten.add(group);
+      case Change.Group(var group) -> rewritten.add(group);
+      case Change.Machines _,
+          Change.Running _,
+          Change.Rewritten _,
+          Change.GroupStatus _,
+          Change.Operation _,
+          Change.Overtaken _,
+          Change.HeartbeatsReceived _,
+          Change.Resource _ -> {}
     }
+  }
+
+  /** Groups that depend on a change. */
+  Collection<GroupId> affected(Change change) {
+    return switch (change) {
+      case Change.Everything() -> register.groups();
+      case Change.Namespace(var name) -> groupsIn(name).toList();
+      case Change.Machines(var namespace, var vms) -> with(namespace, vms);
+      case Change.Running(var namespace, var vms) -> with(namespace, vms);
+      case Change.Group(var group) -> List.of(group);
+      case Change.GroupSpec(var group, var vms) -> {
+        Set<GroupId> concerned = new LinkedHashSet<>(List.of(group));
+        concerned.addAll(of(group.namespace()).with(vms));
+        yield concerned;
+      }
+      case Change.Operation(_, var group) -> group.map(List::of).orElse(List.of());
+      case Change.Rewritten _,
+          Change.GroupStatus _,
+          Change.Overtaken _,
+          Change.HeartbeatsReceived _,
+          Change.Resource _ ->
+          List.of();
+    };
+  }
+
+  Collection<GroupId> with(String namespace, Set<String> vms) {
+    return vms.isEmpty() ? List.of() : of(namespace).with(vms);
+  }
+
+  /** The group of a VM. */
+  Optional<GroupId> memberOf(String namespace, String vm) {
+    Roster roster = of(namespace);
+    return Stream.concat(
+            roster.naming(vm),
+            roster.unnamed().stream()
+                .filter(group -> register.withFencingToken(group).contains(vm)))
+        .findFirst();
+  }
+
+  /**
+   * The other group that a VM belongs to, if any. A VM belongs to the group whose fencing token it
+   * carries, otherwise to the first group that listed it.
+   */
+  Optional<String> takenBy(ClusterId cluster, GroupId group, String vm) {
+    Optional<FencingToken> mark =
+        view.get(
+                VirtualMachineFact.class,
+                cluster.name(),
+                ResourceKind.VIRTUAL_MACHINE,
+                group.namespace(),
+                vm)
+            .map(f -> f.meta().annotations().get(ApiGroups.CLAIM))
+            .flatMap(FencingToken::parse);
+    if (mark.isPresent()) {
+      return takenBy(mark.get(), group);
+    }
+    List<GroupId> others =
+        of(group.namespace()).naming(vm).filter(other -> !other.equals(group)).toList();
+    if (others.isEmpty()) {
+      return Optional.empty();
+    }
+    Instant since = register.definition(group).map(d -> d.meta().createdAt()).orElse(Instant.MAX);
+    return others.stream()
+        .filter(
+            other ->
+                register
+                    .definition(other)
+                    .filter(d -> d.meta().createdAt().isBefore(since))
+                    .filter(d -> GroupRegister.names(d.spec()).contains(vm))
+                    .isPresent())
+        .map(GroupId::toString)
+        .findFirst();
+  }
+
+  private Optional<String> takenBy(FencingToken claim, GroupId group) {
+    if (!claim.deployment().equals(tenant.name())) {
+      return Optional.of("of another deployment");
+    }
+    return claim.group().equals(group.ownershipName())
+        ? Optional.empty()
+        : Optional.of(claim.group().replaceFirst("\\.", "/"));
+  }
+
+  private Stream<GroupId> groupsIn(String namespace) {
+    return register.groups().stream().filter(g -> g.namespace().equals(namespace));
+  }
+
+  private Roster of(String namespace) {
+    Roster known = byNamespace.get(namespace);
+    if (known == null) {
+      Roster roster = Roster.empty();
+      groupsIn(namespace).forEach(group -> roster.add(group, named(group)));
+      byNamespace.put(namespace, roster);
+      rewritten.removeIf(group -> group.namespace().equals(namespace));
+      return roster;
+    }
+    for (GroupId group : List.copyOf(rewritten)) {
+      if (group.namespace().equals(namespace)) {
+        rewritten.remove(group);
+        known.remove(group);
+        if (register.has(group)) {
+          known.add(group, named(group));
+        }
+      }
+    }
+    return known;
+  }
+
+  private Optional<List<String>> named(GroupId group) {
+    return register.named(group, register.definition(group));
+  }
 }

@@ -41,216 +41,203 @@ import java.util.function.Function;
  */
 final class GroupObserver {
 
-    /** The last observation of a group, with the versions of the view. */
-    private record CachedObservation(long version, long factsVersion, GroupObservation observed) {}
+  /** The last observation of a group, with the versions of the view. */
+  private record CachedObservation(long version, long factsVersion, GroupObservation observed) {}
 
-    private final TenantView view;
-    private final Tenant tenant;
-    private final Deployment deployment;
-    private final GroupRegister register;
-    private final MemberViews members;
-    private final TaintViews taints;
-    private final Function<ClusterId, Optional<Boolean>> fenceEnforced;
-    private final Function<GroupId, SyncResult> syncProblems;
-    private final List<ClusterId> clusters;
-    private final NewMembers newcomers;
-    private final NetworkMap networks;
-    private final PlanStages stages;
-    private final Map<GroupId, CachedObservation> observations = new HashMap<>();
+  private final TenantView view;
+  private final Tenant tenant;
+  private final Deployment deployment;
+  private final GroupRegister register;
+  private final MemberViews members;
+  private final TaintViews taints;
+  private final Function<ClusterId, Optional<Boolean>> fenceEnforced;
+  private final Function<GroupId, SyncResult> syncProblems;
+  private final List<ClusterId> clusters;
+  private final NewMembers newcomers;
+  private final NetworkMap networks;
+  private final PlanStages stages;
+  private final Map<GroupId, CachedObservation> observations = new HashMap<>();
 
-    GroupObserver(
-            TenantView view,
-            Tenant tenant,
-            Deployment deployment,
-            GroupRegister register,
-            MemberViews members,
-            TaintViews taints,
-            Function<ClusterId, Optional<Boolean>> fenceEnforced,
-            Function<GroupId, SyncResult> syncProblems) {
-        this.view = view;
-        this.tenant = tenant;
-        this.deployment = deployment;
-        this.register = register;
-        this.members = members;
-        this.taints = taints;
-        this.fenceEnforced = fenceEnforced;
-        this.syncProblems = syncProblems;
-        this.clusters = List.of(new ClusterId(tenant.primary()), new ClusterId(tenant.dr()));
-        this.stages = new PlanStages(view, tenant.namespace());
-        this.newcomers = new NewMembers(view, tenant, clusters);
-        this.networks =
-                NetworkMap.of(
-                        Objects.requireNonNullElse(tenant.zone().networkMappings(), List.of()),
-                        tenant::ownsNamespace);
+  GroupObserver(
+      TenantView view,
+      Tenant tenant,
+      Deployment deployment,
+      GroupRegister register,
+      MemberViews members,
+      TaintViews taints,
+      Function<ClusterId, Optional<Boolean>> fenceEnforced,
+      Function<GroupId, SyncResult> syncProblems) {
+    this.view = view;
+    this.tenant = tenant;
+    this.deployment = deployment;
+    this.register = register;
+    this.members = members;
+    this.taints = taints;
+    this.fenceEnforced = fenceEnforced;
+    this.syncProblems = syncProblems;
+    this.clusters = List.of(new ClusterId(tenant.primary()), new ClusterId(tenant.dr()));
+    this.stages = new PlanStages(view, tenant.namespace());
+    this.newcomers = new NewMembers(view, tenant, clusters);
+    this.networks =
+        NetworkMap.of(
+            Objects.requireNonNullElse(tenant.zone().networkMappings(), List.of()),
+            tenant::ownsNamespace);
+  }
+
+  void retainOnly(Set<GroupId> groups) {
+    observations.keySet().retainAll(groups);
+  }
+
+  Map<GroupId, PlanStage> planStages() {
+    return stages.all();
+  }
+
+  boolean isQuorumListed() {
+    return view.reachability(FactKey.QUORUM).filter(ReachabilityFact::complete).isPresent();
+  }
+
+  /** Prefers the last observation, because reading the definition compares all its members. */
+  int size(GroupId group) {
+    CachedObservation last = observations.get(group);
+    return last != null
+        ? last.observed().sites().getFirst().members().size()
+        : register.definition(group).map(d -> d.spec().virtualMachines().size()).orElse(0);
+  }
+
+  GroupObservation observe(GroupId group, String instanceId, Instant now) {
+    CachedObservation last = observations.get(group);
+    if (last != null
+        && last.version() == view.version()
+        && isCurrent(last.observed(), instanceId)) {
+      return last.observed().at(now);
     }
+    GroupObservation observed =
+        buildObservation(
+            group,
+            register.members(group, register.definition(group)),
+            /* isCandidate= */ false,
+            instanceId,
+            now);
+    observations.put(group, new CachedObservation(view.version(), view.factsVersion(), observed));
+    return observed;
+  }
 
-    void retainOnly(Set<GroupId> groups) {
-        observations.keySet().retainAll(groups);
+  /** Whether the parts that are not in the view are unchanged. */
+  private boolean isCurrent(GroupObservation observed, String instanceId) {
+    return observed.instanceId().equals(instanceId)
+        && observed.definitions().equals(syncProblems.apply(observed.group()))
+        && observed.sites().stream()
+            .allMatch(s -> s.fenceEnforced().equals(fenceEnforced.apply(s.cluster())));
+  }
+
+  GroupObservation observeCandidate(GroupId group, String vm, Instant now) {
+    return buildObservation(group, List.of(vm), /* isCandidate= */ true, "", now);
+  }
+
+  private GroupObservation buildObservation(
+      GroupId group, List<String> named, boolean isCandidate, String instanceId, Instant now) {
+    Optional<ObservedOwnership> ownership = register.ownership(group);
+    boolean held = ownership.filter(GroupRegister::hasActiveSite).isPresent();
+    Optional<Definition> written = register.definition(group);
+
+    ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
+    Optional<Definition> definition =
+        written.map(
+            d ->
+                new Definition(
+                    d.at(),
+                    d.meta(),
+                    surplus.without(d.spec()),
+                    register.origin(d),
+                    register.labels(group, d)));
+    List<String> present = surplus.without(named);
+    List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
+    PendingMembers pending =
+        ownership
+            .filter(_ -> !isCandidate)
+            .map(ObservedOwnership::ownership)
+            .map(o -> PendingMembers.of(listed, o, o.fencingToken(tenant.name(), group)))
+            .orElse(PendingMembers.NONE);
+    List<Site> sites = listed.stream().map(pending::without).toList();
+    Replication replication = new Replications(view, tenant).of(sites, ownership);
+    Optional<Operation> operation =
+        ownership.flatMap(o -> o.ownership().lock()).flatMap(register::operation);
+    DrbdTaints closed = taints.of(group, sites, replication);
+    return new GroupObservation(
+        now,
+        tenant.name(),
+        instanceId,
+        group,
+        // While an object is invalid, its last valid definition applies in full.
+        isQuorumListed()
+            && (written.isPresent()
+                || !(register.isInvalid(group) || register.awaitsRestore(group))),
+        definition,
+        ownership,
+        operation,
+        sites,
+        replication,
+        operation.filter(Operation::emergency).isPresent()
+            ? closed.toleratingAll(taints.keys())
+            : closed,
+        syncProblems.apply(group),
+        view.pastFailovers(group),
+        restrictions(held, present).with(surplus, pending),
+        view.pastTests(group),
+        network(group),
+        view.network().selection(group),
+        Optional.ofNullable(stages.all().get(group)));
+  }
+
+  private NetworkObservation network(GroupId group) {
+    Map<ClusterId, SiteObjects> objects = new HashMap<>();
+    clusters.forEach(site -> objects.put(site, view.network().at(site, group.namespace())));
+    return new NetworkObservation(
+        objects, networks, tenant.granted().network().dnsSuffixes(), view.network().dns(group));
+  }
+
+  /** The restrictions for the group. Usage is counted only if the group may exceed a limit. */
+  private DeploymentRestrictions restrictions(boolean held, List<String> members) {
+    if (held || !tenant.granted().limited()) {
+      return deployment.restrictions();
     }
+    ActiveGroups all = register.activeGroups();
+    return deployment.restrictions(all.groups(), all.machines(), members.size());
+  }
 
-    Map<GroupId, PlanStage> planStages() {
-        return stages.all();
-    }
+  /** Members are the largest part of an observation, and heartbeats do not change them. */
+  private List<Member> members(ClusterId cluster, GroupId group, List<String> names) {
+    return Optional.ofNullable(observations.get(group))
+        .filter(last -> last.factsVersion() == view.factsVersion())
+        .flatMap(last -> last.observed().site(cluster))
+        .map(Site::members)
+        .filter(known -> known.stream().map(Member::name).toList().equals(names))
+        .orElseGet(
+            () -> {
+              Set<String> all = new LinkedHashSet<>(names);
+              return names.stream().map(name -> members.of(cluster, group, name, all)).toList();
+            });
+  }
 
-    boolean isQuorumListed() {
-        return view.reachability(FactKey.QUORUM).filter(ReachabilityFact::complete).isPresent();
-    }
-
-    /** Prefers the last observation, because reading the definition compares all its members. */
-    int size(GroupId group) {
-        CachedObservation last = observations.get(group);
-        return last != null
-                ? last.observed().sites().getFirst().members().size()
-                : register.definition(group).map(d -> d.spec().virtualMachines().size()).orElse(0);
-    }
-
-    GroupObservation observe(GroupId group, String instanceId, Instant now) {
-        CachedObservation last = observations.get(group);
-        if (last != null
-                && last.version() == view.version()
-                && isCurrent(last.observed(), instanceId)) {
-            return last.observed().at(now);
-        }
-        GroupObservation observed =
-                buildObservation(
-                        group,
-                        register.members(group, register.definition(group)),
-                        /* isCandidate= */ false,
-                        instanceId,
-                        now);
-        observations.put(
-                group, new CachedObservation(view.version(), view.factsVersion(), observed));
-        return observed;
-    }
-
-    /** Whether the parts that are not in the view are unchanged. */
-    private boolean isCurrent(GroupObservation observed, String instanceId) {
-        return observed.instanceId().equals(instanceId)
-                && observed.definitions().equals(syncProblems.apply(observed.group()))
-                && observed.sites().stream()
-                        .allMatch(s -> s.fenceEnforced().equals(fenceEnforced.apply(s.cluster())));
-    }
-
-    GroupObservation observeCandidate(GroupId group, String vm, Instant now) {
-        return buildObservation(group, List.of(vm), /* isCandidate= */ true, "", now);
-    }
-
-    private GroupObservation buildObservation(
-            GroupId group,
-            List<String> named,
-            boolean isCandidate,
-            String instanceId,
-            Instant now) {
-        Optional<ObservedOwnership> ownership = register.ownership(group);
-        boolean held = ownership.filter(GroupRegister::hasActiveSite).isPresent();
-        Optional<Definition> written = register.definition(group);
-
-        ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
-        Optional<Definition> definition =
-                written.map(
-                        d ->
-                                new Definition(
-                                        d.at(),
-                                        d.meta(),
-                                        surplus.without(d.spec()),
-                                        register.origin(d),
-                                        register.labels(group, d)));
-        List<String> present = surplus.without(named);
-        List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
-        PendingMembers pending =
-                ownership
-                        .filter(_ -> !isCandidate)
-                        .map(ObservedOwnership::ownership)
-                        .map(
-                                o ->
-                                        PendingMembers.of(
-                                                listed, o, o.fencingToken(tenant.name(), group)))
-                        .orElse(PendingMembers.NONE);
-        List<Site> sites = listed.stream().map(pending::without).toList();
-        Replication replication = new Replications(view, tenant).of(sites, ownership);
-        Optional<Operation> operation =
-                ownership.flatMap(o -> o.ownership().lock()).flatMap(register::operation);
-        DrbdTaints closed = taints.of(group, sites, replication);
-        return new GroupObservation(
-                now,
-                tenant.name(),
-                instanceId,
-                group,
-                // While an object is invalid, its last valid definition applies in full.
-                isQuorumListed()
-                        && (written.isPresent()
-                                || !(register.isInvalid(group) || register.awaitsRestore(group))),
-                definition,
-                ownership,
-                operation,
-                sites,
-                replication,
-                operation.filter(Operation::emergency).isPresent()
-                        ? closed.toleratingAll(taints.keys())
-                        : closed,
-                syncProblems.apply(group),
-                view.pastFailovers(group),
-                restrictions(held, present).with(surplus, pending),
-                view.pastTests(group),
-                network(group),
-                view.network().selection(group),
-                Optional.ofNullable(stages.all().get(group)));
-    }
-
-    private NetworkObservation network(GroupId group) {
-        Map<ClusterId, SiteObjects> objects = new HashMap<>();
-        clusters.forEach(site -> objects.put(site, view.network().at(site, group.namespace())));
-        return new NetworkObservation(
-                objects,
-                networks,
-                tenant.granted().network().dnsSuffixes(),
-                view.network().dns(group));
-    }
-
-    /** The restrictions for the group. Usage is counted only if the group may exceed a limit. */
-    private DeploymentRestrictions restrictions(boolean held, List<String> members) {
-        if (held || !tenant.granted().limited()) {
-            return deployment.restrictions();
-        }
-        ActiveGroups all = register.activeGroups();
-        return deployment.restrictions(all.groups(), all.machines(), members.size());
-    }
-
-    /** Members are the largest part of an observation, and heartbeats do not change them. */
-    private List<Member> members(ClusterId cluster, GroupId group, List<String> names) {
-        return Optional.ofNullable(observations.get(group))
-                .filter(last -> last.factsVersion() == view.factsVersion())
-                .flatMap(last -> last.observed().site(cluster))
-                .map(Site::members)
-                .filter(known -> known.stream().map(Member::name).toList().equals(names))
-                .orElseGet(
-                        () -> {
-                            Set<String> all = new LinkedHashSet<>(names);
-                            return names.stream()
-                                    .map(name -> members.of(cluster, group, name, all))
-                                    .toList();
-                        });
-    }
-
-    private Site site(ClusterId cluster, GroupId group, List<String> names) {
-        Optional<ReachabilityFact> reach = view.reachability(cluster.name());
-        return new Site(
-                cluster,
-                reach.filter(ReachabilityFact::reachable).isPresent(),
-                reach.filter(ReachabilityFact::complete).isPresent(),
-                register.siteCopy(cluster, group),
-                members(cluster, group, names),
-                view.get(
-                        FenceFact.class,
-                        cluster.name(),
-                        ResourceKind.CONFIG_MAP,
-                        group.namespace(),
-                        ApiGroups.FENCE),
-                fenceEnforced.apply(cluster),
-                view.heldVms(cluster.name(), group.namespace()),
-                taints.closed(cluster),
-                new Replications(view, tenant).ofReplacement(cluster),
-                register.invalidEdit(cluster, group),
-                members.nodes(cluster));
-    }
+  private Site site(ClusterId cluster, GroupId group, List<String> names) {
+    Optional<ReachabilityFact> reach = view.reachability(cluster.name());
+    return new Site(
+        cluster,
+        reach.filter(ReachabilityFact::reachable).isPresent(),
+        reach.filter(ReachabilityFact::complete).isPresent(),
+        register.siteCopy(cluster, group),
+        members(cluster, group, names),
+        view.get(
+            FenceFact.class,
+            cluster.name(),
+            ResourceKind.CONFIG_MAP,
+            group.namespace(),
+            ApiGroups.FENCE),
+        fenceEnforced.apply(cluster),
+        view.heldVms(cluster.name(), group.namespace()),
+        taints.closed(cluster),
+        new Replications(view, tenant).ofReplacement(cluster),
+        register.invalidEdit(cluster, group),
+        members.nodes(cluster));
+  }
 }

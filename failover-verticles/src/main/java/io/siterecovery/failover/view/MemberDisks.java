@@ -34,306 +34,283 @@ import java.util.stream.Stream;
 /** Finds the disks of VMs, and other VMs that use them. */
 final class MemberDisks {
 
-    private final TenantView view;
-    private final List<String> sites;
-    private final BiFunction<String, String, Optional<GroupId>> memberOf;
+  private final TenantView view;
+  private final List<String> sites;
+  private final BiFunction<String, String, Optional<GroupId>> memberOf;
 
-    /**
-     * @param memberOf the group of a VM, by its namespace and name
-     */
-    MemberDisks(
-            TenantView view,
-            List<String> sites,
-            BiFunction<String, String, Optional<GroupId>> memberOf) {
-        this.view = view;
-        this.sites = sites;
-        this.memberOf = memberOf;
-    }
+  /**
+   * @param memberOf the group of a VM, by its namespace and name
+   */
+  MemberDisks(
+      TenantView view, List<String> sites, BiFunction<String, String, Optional<GroupId>> memberOf) {
+    this.view = view;
+    this.sites = sites;
+    this.memberOf = memberOf;
+  }
 
-    /**
-     * A disk from one member's point of view. If another member that shares it is running, that
-     * node's attachment is attributed to the other member. Otherwise no member would count as
-     * stopped until all are.
-     */
-    Disk of(String cluster, String namespace, String claim, String vm, Collection<String> members) {
-        Disk disk = of(cluster, namespace, claim, members);
-        return disk.attached() && members.size() > 1
-                ? disk.notAttachedTo(
-                        view.users(cluster, namespace, claim).stream()
-                                .filter(other -> !other.equals(vm) && members.contains(other))
-                                .flatMap(other -> hosts(cluster, namespace, other))
-                                .collect(Collectors.toSet()))
-                : disk;
-    }
+  /**
+   * A disk from one member's point of view. If another member that shares it is running, that
+   * node's attachment is attributed to the other member. Otherwise no member would count as stopped
+   * until all are.
+   */
+  Disk of(String cluster, String namespace, String claim, String vm, Collection<String> members) {
+    Disk disk = of(cluster, namespace, claim, members);
+    return disk.attached() && members.size() > 1
+        ? disk.notAttachedTo(
+            view.users(cluster, namespace, claim).stream()
+                .filter(other -> !other.equals(vm) && members.contains(other))
+                .flatMap(other -> hosts(cluster, namespace, other))
+                .collect(Collectors.toSet()))
+        : disk;
+  }
 
-    private Stream<String> hosts(String cluster, String namespace, String vm) {
-        return Stream.concat(
-                        view
-                                .get(
-                                        VirtualMachineInstanceFact.class,
-                                        cluster,
-                                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                                        namespace,
-                                        vm)
-                                .filter(instance -> !instance.isFinal())
-                                .map(VirtualMachineInstanceFact::node)
-                                .stream(),
-                        view.launchers(cluster, namespace, vm).stream().map(LauncherPodFact::node))
-                .filter(Objects::nonNull);
-    }
+  private Stream<String> hosts(String cluster, String namespace, String vm) {
+    return Stream.concat(
+            view
+                .get(
+                    VirtualMachineInstanceFact.class,
+                    cluster,
+                    ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                    namespace,
+                    vm)
+                .filter(instance -> !instance.isFinal())
+                .map(VirtualMachineInstanceFact::node)
+                .stream(),
+            view.launchers(cluster, namespace, vm).stream().map(LauncherPodFact::node))
+        .filter(Objects::nonNull);
+  }
 
-    Disk of(String cluster, String namespace, String claim, Collection<String> members) {
-        Optional<PersistentVolumeClaimFact> written =
-                view.get(
-                                PersistentVolumeClaimFact.class,
-                                cluster,
-                                ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                namespace,
-                                claim)
-                        .map(reported -> latest(cluster, namespace, claim, reported));
-        PvcBinding binding = new PvcBinding(view, namespace, claim);
-        boolean foreign =
-                written.filter(it -> binding.namesForeignVolume(cluster, it, sites)).isPresent();
-        Optional<PersistentVolumeClaimFact> pvc =
-                foreign ? written.map(MemberDisks::withoutVolume) : written;
-        Optional<String> volume =
-                pvc.map(PersistentVolumeClaimFact::volumeName)
-                        .or(() -> reservedFor(cluster, namespace, claim))
-                        .or(
-                                () ->
-                                        pvc.isEmpty()
-                                                ? lastOf(cluster, namespace, claim)
-                                                : Optional.empty())
-                        .filter(_ -> !foreign);
-        return new Disk(
-                claim,
-                pvc,
-                volume.flatMap(v -> volume(cluster, v)),
-                pvc.map(PersistentVolumeClaimFact::storageClass)
-                        .flatMap(
-                                s ->
-                                        view.get(
-                                                StorageClassFact.class,
-                                                cluster,
-                                                ResourceKind.STORAGE_CLASS,
-                                                "",
-                                                s)),
-                volume.map(v -> view.attachments(cluster, v)).orElse(Map.of()),
-                sharedWith(cluster, namespace, claim, volume, members),
-                sites.stream()
-                        .filter(site -> !site.equals(cluster))
-                        .anyMatch(
-                                site ->
-                                        view.list(
-                                                        site,
-                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                        namespace)
-                                                .containsKey(claim)));
-    }
+  Disk of(String cluster, String namespace, String claim, Collection<String> members) {
+    Optional<PersistentVolumeClaimFact> written =
+        view.get(
+                PersistentVolumeClaimFact.class,
+                cluster,
+                ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                namespace,
+                claim)
+            .map(reported -> latest(cluster, namespace, claim, reported));
+    PvcBinding binding = new PvcBinding(view, namespace, claim);
+    boolean foreign =
+        written.filter(it -> binding.namesForeignVolume(cluster, it, sites)).isPresent();
+    Optional<PersistentVolumeClaimFact> pvc =
+        foreign ? written.map(MemberDisks::withoutVolume) : written;
+    Optional<String> volume =
+        pvc.map(PersistentVolumeClaimFact::volumeName)
+            .or(() -> reservedFor(cluster, namespace, claim))
+            .or(() -> pvc.isEmpty() ? lastOf(cluster, namespace, claim) : Optional.empty())
+            .filter(_ -> !foreign);
+    return new Disk(
+        claim,
+        pvc,
+        volume.flatMap(v -> volume(cluster, v)),
+        pvc.map(PersistentVolumeClaimFact::storageClass)
+            .flatMap(
+                s -> view.get(StorageClassFact.class, cluster, ResourceKind.STORAGE_CLASS, "", s)),
+        volume.map(v -> view.attachments(cluster, v)).orElse(Map.of()),
+        sharedWith(cluster, namespace, claim, volume, members),
+        sites.stream()
+            .filter(site -> !site.equals(cluster))
+            .anyMatch(
+                site ->
+                    view.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace)
+                        .containsKey(claim)));
+  }
 
-    /** Removes the name of a foreign volume, so that no reader of the disk can follow it. */
-    private static PersistentVolumeClaimFact withoutVolume(PersistentVolumeClaimFact pvc) {
-        return new PersistentVolumeClaimFact(
-                pvc.meta(),
-                pvc.storageClass(),
-                null,
-                pvc.phase(),
-                pvc.digest(),
-                pvc.stateOf(),
-                pvc.sharedFiles());
-    }
+  /** Removes the name of a foreign volume, so that no reader of the disk can follow it. */
+  private static PersistentVolumeClaimFact withoutVolume(PersistentVolumeClaimFact pvc) {
+    return new PersistentVolumeClaimFact(
+        pvc.meta(),
+        pvc.storageClass(),
+        null,
+        pvc.phase(),
+        pvc.digest(),
+        pvc.stateOf(),
+        pvc.sharedFiles());
+  }
 
-    /**
-     * An unreachable site may have recreated a PVC without reporting it. The PVC's copy at the
-     * other site then references the newer object, and has the right volume.
-     */
-    private PersistentVolumeClaimFact latest(
-            String cluster, String namespace, String claim, PersistentVolumeClaimFact reported) {
-        return isUnreachable(cluster)
-                ? pvcsElsewhere(cluster, namespace, claim)
-                        .filter(copy -> isOfALaterObject(copy.meta(), reported.meta()))
-                        .filter(copy -> !leadsToAnEarlierVolume(copy, reported))
-                        .findFirst()
-                        .orElse(reported)
-                : reported;
-    }
+  /**
+   * An unreachable site may have recreated a PVC without reporting it. The PVC's copy at the other
+   * site then references the newer object, and has the right volume.
+   */
+  private PersistentVolumeClaimFact latest(
+      String cluster, String namespace, String claim, PersistentVolumeClaimFact reported) {
+    return isUnreachable(cluster)
+        ? pvcsElsewhere(cluster, namespace, claim)
+            .filter(copy -> isOfALaterObject(copy.meta(), reported.meta()))
+            .filter(copy -> !leadsToAnEarlierVolume(copy, reported))
+            .findFirst()
+            .orElse(reported)
+        : reported;
+  }
 
-    /**
-     * A delayed write can create the copy of a PVC after that PVC was replaced. Such a copy is
-     * newer than the replacement, but its volume is older.
-     */
-    private boolean leadsToAnEarlierVolume(
-            PersistentVolumeClaimFact copy, PersistentVolumeClaimFact reported) {
-        String name = copy.volumeName();
-        return name != null
-                && !name.equals(reported.volumeName())
-                && sites.stream()
-                        .flatMap(site -> volume(site, name).stream())
-                        .anyMatch(
-                                pv -> pv.meta().createdAt().isBefore(reported.meta().createdAt()));
-    }
+  /**
+   * A delayed write can create the copy of a PVC after that PVC was replaced. Such a copy is newer
+   * than the replacement, but its volume is older.
+   */
+  private boolean leadsToAnEarlierVolume(
+      PersistentVolumeClaimFact copy, PersistentVolumeClaimFact reported) {
+    String name = copy.volumeName();
+    return name != null
+        && !name.equals(reported.volumeName())
+        && sites.stream()
+            .flatMap(site -> volume(site, name).stream())
+            .anyMatch(pv -> pv.meta().createdAt().isBefore(reported.meta().createdAt()));
+  }
 
-    private Optional<PersistentVolumeFact> volume(String cluster, String name) {
-        return view.get(
-                PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name);
-    }
+  private Optional<PersistentVolumeFact> volume(String cluster, String name) {
+    return view.get(PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name);
+  }
 
-    boolean isUnreachable(String cluster) {
-        return view.reachability(cluster).filter(r -> !r.reachable()).isPresent();
-    }
+  boolean isUnreachable(String cluster) {
+    return view.reachability(cluster).filter(r -> !r.reachable()).isPresent();
+  }
 
-    private static boolean isOfALaterObject(ObjectMeta copy, ObjectMeta reported) {
-        String copyOf = copy.annotations().get(ApiGroups.COPY_OF);
-        return copyOf != null
-                && !copyOf.equals(reported.uid())
-                && copy.createdAt().isAfter(reported.createdAt());
-    }
+  private static boolean isOfALaterObject(ObjectMeta copy, ObjectMeta reported) {
+    String copyOf = copy.annotations().get(ApiGroups.COPY_OF);
+    return copyOf != null
+        && !copyOf.equals(reported.uid())
+        && copy.createdAt().isAfter(reported.createdAt());
+  }
 
-    /** PVCs of the VM's CD-ROMs that exist at only one site and are not synced. */
-    Set<String> localDiscs(String cluster, String namespace, VirtualMachineFact vm) {
-        VirtualMachineDefinition definition = vm.definition();
-        List<String> discs = definition == null ? null : definition.discs();
-        return discs == null
-                ? Set.of()
-                : discs.stream()
-                        .filter(
-                                claim ->
-                                        isLocal(
-                                                view,
-                                                sites,
-                                                of(cluster, namespace, claim, List.of())))
-                        .collect(Collectors.toSet());
-    }
+  /** PVCs of the VM's CD-ROMs that exist at only one site and are not synced. */
+  Set<String> localDiscs(String cluster, String namespace, VirtualMachineFact vm) {
+    VirtualMachineDefinition definition = vm.definition();
+    List<String> discs = definition == null ? null : definition.discs();
+    return discs == null
+        ? Set.of()
+        : discs.stream()
+            .filter(claim -> isLocal(view, sites, of(cluster, namespace, claim, List.of())))
+            .collect(Collectors.toSet());
+  }
 
-    /** Whether a PVC is still empty, and will be replicated once it is provisioned. */
-    boolean awaitsProvisioning(String cluster, String namespace, String claim) {
-        Disk disk = of(cluster, namespace, claim, List.of());
-        return !disk.hasVolume()
-                && !disk.isElsewhere()
-                && !disk.isBeingDeleted()
-                && disk.pvc().filter(pvc -> !Boolean.TRUE.equals(pvc.sharedFiles())).isPresent()
-                && disk.storageClass().filter(ReplicaPlacement::spans).isPresent();
-    }
+  /** Whether a PVC is still empty, and will be replicated once it is provisioned. */
+  boolean awaitsProvisioning(String cluster, String namespace, String claim) {
+    Disk disk = of(cluster, namespace, claim, List.of());
+    return !disk.hasVolume()
+        && !disk.isElsewhere()
+        && !disk.isBeingDeleted()
+        && disk.pvc().filter(pvc -> !Boolean.TRUE.equals(pvc.sharedFiles())).isPresent()
+        && disk.storageClass().filter(ReplicaPlacement::spans).isPresent();
+  }
 
-    /**
-     * Whether a disc exists on one site only. The storage class determines the replicas of new
-     * volumes; DRBD also reports a replica that was added later.
-     */
-    static boolean isLocal(TenantView view, List<String> sites, Disk disc) {
-        if (disc.pvc().isEmpty()
-                || disc.storageClass().filter(ReplicaPlacement::spans).isPresent()) {
-            return false;
-        }
-        String resource =
-                disc.pv()
-                        .map(PersistentVolumeFact::volumeHandle)
-                        .map(handle -> VolumeHandle.of(handle).resource())
-                        .orElse("");
-        return !view.drbd(resource).stream()
-                .filter(
-                        replica ->
-                                replica.state().volumes().stream()
-                                        .anyMatch(v -> !v.disk().is(DiskState.DISKLESS)))
-                .map(RoutedDrbdState::cluster)
-                .collect(Collectors.toSet())
-                .containsAll(sites);
+  /**
+   * Whether a disc exists on one site only. The storage class determines the replicas of new
+   * volumes; DRBD also reports a replica that was added later.
+   */
+  static boolean isLocal(TenantView view, List<String> sites, Disk disc) {
+    if (disc.pvc().isEmpty() || disc.storageClass().filter(ReplicaPlacement::spans).isPresent()) {
+      return false;
     }
+    String resource =
+        disc.pv()
+            .map(PersistentVolumeFact::volumeHandle)
+            .map(handle -> VolumeHandle.of(handle).resource())
+            .orElse("");
+    return !view.drbd(resource).stream()
+        .filter(
+            replica ->
+                replica.state().volumes().stream().anyMatch(v -> !v.disk().is(DiskState.DISKLESS)))
+        .map(RoutedDrbdState::cluster)
+        .collect(Collectors.toSet())
+        .containsAll(sites);
+  }
 
-    /**
-     * The volume reserved for an unbound PVC; empty if there are several, because the cluster may
-     * choose any.
-     */
-    private Optional<String> reservedFor(String cluster, String namespace, String claim) {
-        Set<String> volumes = view.volumesFor(cluster, namespace, claim);
-        return volumes.size() == 1 ? volumes.stream().findFirst() : Optional.empty();
-    }
+  /**
+   * The volume reserved for an unbound PVC; empty if there are several, because the cluster may
+   * choose any.
+   */
+  private Optional<String> reservedFor(String cluster, String namespace, String claim) {
+    Set<String> volumes = view.volumesFor(cluster, namespace, claim);
+    return volumes.size() == 1 ? volumes.stream().findFirst() : Optional.empty();
+  }
 
-    /**
-     * The volume of a deleted PVC that has several because it was recreated earlier. This is the
-     * newest one, provided that the PVC at the other site uses it too.
-     */
-    private Optional<String> lastOf(String cluster, String namespace, String claim) {
-        Map<Instant, List<String>> byAge = new HashMap<>();
-        for (String name : view.volumesFor(cluster, namespace, claim)) {
-            volume(cluster, name)
-                    .ifPresent(
-                            volume ->
-                                    byAge.computeIfAbsent(
-                                                    volume.meta().createdAt(),
-                                                    _ -> new ArrayList<>())
-                                            .add(name));
-        }
-        return byAge.keySet().stream()
-                .max(Comparator.naturalOrder())
-                .map(byAge::get)
-                .filter(youngest -> youngest.size() == 1)
-                .map(List::getFirst)
-                .filter(
-                        volume ->
-                                pvcsElsewhere(cluster, namespace, claim)
-                                        .anyMatch(other -> volume.equals(other.volumeName())));
+  /**
+   * The volume of a deleted PVC that has several because it was recreated earlier. This is the
+   * newest one, provided that the PVC at the other site uses it too.
+   */
+  private Optional<String> lastOf(String cluster, String namespace, String claim) {
+    Map<Instant, List<String>> byAge = new HashMap<>();
+    for (String name : view.volumesFor(cluster, namespace, claim)) {
+      volume(cluster, name)
+          .ifPresent(
+              volume ->
+                  byAge
+                      .computeIfAbsent(volume.meta().createdAt(), _ -> new ArrayList<>())
+                      .add(name));
     }
+    return byAge.keySet().stream()
+        .max(Comparator.naturalOrder())
+        .map(byAge::get)
+        .filter(youngest -> youngest.size() == 1)
+        .map(List::getFirst)
+        .filter(
+            volume ->
+                pvcsElsewhere(cluster, namespace, claim)
+                    .anyMatch(other -> volume.equals(other.volumeName())));
+  }
 
-    private Stream<PersistentVolumeClaimFact> pvcsElsewhere(
-            String cluster, String namespace, String claim) {
-        return sites.stream()
-                .filter(site -> !site.equals(cluster))
-                .flatMap(
-                        site ->
-                                view
-                                        .get(
-                                                PersistentVolumeClaimFact.class,
-                                                site,
-                                                ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                namespace,
-                                                claim)
-                                        .stream());
-    }
+  private Stream<PersistentVolumeClaimFact> pvcsElsewhere(
+      String cluster, String namespace, String claim) {
+    return sites.stream()
+        .filter(site -> !site.equals(cluster))
+        .flatMap(
+            site ->
+                view
+                    .get(
+                        PersistentVolumeClaimFact.class,
+                        site,
+                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                        namespace,
+                        claim)
+                    .stream());
+  }
 
-    /**
-     * Another user of the disk, if any. A disk fails over with its group, so no other VM may write
-     * to it.
-     */
-    private Optional<String> sharedWith(
-            String cluster,
-            String namespace,
-            String claim,
-            Optional<String> volume,
-            Collection<String> members) {
-        Optional<String> user =
-                view.users(cluster, namespace, claim).stream()
-                        .filter(vm -> !members.contains(vm))
-                        .filter(vm -> counts(cluster, namespace, vm))
-                        .findFirst()
-                        .map(vm -> "is also used by VM " + vm + inGroup(namespace, vm));
-        return user.or(
-                () ->
-                        volume.flatMap(v -> view.neighbour(cluster, v, namespace, members))
-                                .map(
-                                        other ->
-                                                "shares its DRBD resource with PVC "
-                                                        + other
-                                                        + ", so they can only fail over together"));
-    }
+  /**
+   * Another user of the disk, if any. A disk fails over with its group, so no other VM may write to
+   * it.
+   */
+  private Optional<String> sharedWith(
+      String cluster,
+      String namespace,
+      String claim,
+      Optional<String> volume,
+      Collection<String> members) {
+    Optional<String> user =
+        view.users(cluster, namespace, claim).stream()
+            .filter(vm -> !members.contains(vm))
+            .filter(vm -> counts(cluster, namespace, vm))
+            .findFirst()
+            .map(vm -> "is also used by VM " + vm + inGroup(namespace, vm));
+    return user.or(
+        () ->
+            volume
+                .flatMap(v -> view.neighbour(cluster, v, namespace, members))
+                .map(
+                    other ->
+                        "shares its DRBD resource with PVC "
+                            + other
+                            + ", so they can only fail over together"));
+  }
 
-    /**
-     * Whether a VM counts as a user of the disk. One that is off and in no group does not write to
-     * it.
-     */
-    private boolean counts(String cluster, String namespace, String vm) {
-        return memberOf.apply(namespace, vm).isPresent()
-                || view.get(
-                                VirtualMachineInstanceFact.class,
-                                cluster,
-                                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                                namespace,
-                                vm)
-                        .isPresent();
-    }
+  /**
+   * Whether a VM counts as a user of the disk. One that is off and in no group does not write to
+   * it.
+   */
+  private boolean counts(String cluster, String namespace, String vm) {
+    return memberOf.apply(namespace, vm).isPresent()
+        || view.get(
+                VirtualMachineInstanceFact.class,
+                cluster,
+                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                namespace,
+                vm)
+            .isPresent();
+  }
 
-    private String inGroup(String namespace, String vm) {
-        return memberOf.apply(namespace, vm)
-                .map(group -> ", which belongs to protection group " + group)
-                .orElse(", which is not in the group");
-    }
+  private String inGroup(String namespace, String vm) {
+    return memberOf
+        .apply(namespace, vm)
+        .map(group -> ", which belongs to protection group " + group)
+        .orElse(", which is not in the group");
+  }
 }

@@ -33,238 +33,216 @@ import java.util.stream.Stream;
 /** Builds the state of one group member on one cluster. */
 final class MemberViews {
 
-    private final TenantView view;
-    private final GroupMembership rosters;
-    private final MemberDisks disks;
-    private final List<ClusterId> sites;
-    private final Set<String> passedTaints;
+  private final TenantView view;
+  private final GroupMembership rosters;
+  private final MemberDisks disks;
+  private final List<ClusterId> sites;
+  private final Set<String> passedTaints;
 
-    /**
-     * @param passedTaints keys of taints that do not prevent a failover
-     */
-    MemberViews(
-            TenantView view,
-            GroupMembership rosters,
-            List<ClusterId> sites,
-            Set<String> passedTaints) {
-        this.view = view;
-        this.rosters = rosters;
-        this.sites = sites;
-        this.passedTaints = passedTaints;
-        this.disks =
-                new MemberDisks(
-                        view, sites.stream().map(ClusterId::name).toList(), rosters::memberOf);
-    }
+  /**
+   * @param passedTaints keys of taints that do not prevent a failover
+   */
+  MemberViews(
+      TenantView view, GroupMembership rosters, List<ClusterId> sites, Set<String> passedTaints) {
+    this.view = view;
+    this.rosters = rosters;
+    this.sites = sites;
+    this.passedTaints = passedTaints;
+    this.disks =
+        new MemberDisks(view, sites.stream().map(ClusterId::name).toList(), rosters::memberOf);
+  }
 
-    /**
-     * @param members all VMs of the group
-     */
-    Member of(ClusterId cluster, GroupId group, String name, Collection<String> members) {
-        String namespace = group.namespace();
-        Optional<VirtualMachineFact> vm = definition(cluster, namespace, name);
-        Set<String> local = vm.map(v -> localDisks(cluster, namespace, name, v)).orElse(Set.of());
-        Stream<String> claims =
-                vm.or(() -> twin(cluster, namespace, name)).stream()
-                        .flatMap(
-                                v ->
-                                        Stream.concat(
-                                                v.claims().stream(),
-                                                view
-                                                        .stateDisks(cluster.name(), namespace, name)
-                                                        .stream()));
-        return new Member(
-                name,
-                vm,
-                instance(cluster, namespace, name),
-                view.launchers(cluster.name(), namespace, name),
-                claims.filter(claim -> !local.contains(claim))
-                        .map(claim -> disks.of(cluster.name(), namespace, claim, name, members))
-                        .toList(),
-                rosters.takenBy(cluster, group, name),
-                vm.map(VirtualMachineFact::definition)
-                        .map(definition -> demand(cluster, namespace, name, definition)),
-                local);
-    }
+  /**
+   * @param members all VMs of the group
+   */
+  Member of(ClusterId cluster, GroupId group, String name, Collection<String> members) {
+    String namespace = group.namespace();
+    Optional<VirtualMachineFact> vm = definition(cluster, namespace, name);
+    Set<String> local = vm.map(v -> localDisks(cluster, namespace, name, v)).orElse(Set.of());
+    Stream<String> claims =
+        vm.or(() -> twin(cluster, namespace, name)).stream()
+            .flatMap(
+                v ->
+                    Stream.concat(
+                        v.claims().stream(),
+                        view.stateDisks(cluster.name(), namespace, name).stream()));
+    return new Member(
+        name,
+        vm,
+        instance(cluster, namespace, name),
+        view.launchers(cluster.name(), namespace, name),
+        claims
+            .filter(claim -> !local.contains(claim))
+            .map(claim -> disks.of(cluster.name(), namespace, claim, name, members))
+            .toList(),
+        rosters.takenBy(cluster, group, name),
+        vm.map(VirtualMachineFact::definition)
+            .map(definition -> demand(cluster, namespace, name, definition)),
+        local);
+  }
 
-    /**
-     * The PVCs that the VM fails over without. A new disk is one of them until it is provisioned,
-     * unless the guest is already getting it by hot-plugging.
-     */
-    private Set<String> localDisks(
-            ClusterId cluster, String namespace, String name, VirtualMachineFact vm) {
-        Set<String> discs = disks.localDiscs(cluster.name(), namespace, vm);
-        ClusterId other = sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
-        DiskChanges changes = DiskChanges.of(Optional.of(vm), definition(other, namespace, name));
-        if (changes.added().isEmpty()) {
-            return discs;
-        }
-        List<String> plugged =
-                instance(cluster, namespace, name)
-                        .map(VirtualMachineInstanceFact::addedClaims)
-                        .orElse(List.of());
-        return Stream.concat(
-                        discs.stream(),
-                        changes.added().stream()
-                                .filter(claim -> changes.isExtra(claim) && !plugged.contains(claim))
-                                .filter(
-                                        claim ->
-                                                disks.awaitsProvisioning(
-                                                        cluster.name(), namespace, claim)))
-                .collect(Collectors.toSet());
+  /**
+   * The PVCs that the VM fails over without. A new disk is one of them until it is provisioned,
+   * unless the guest is already getting it by hot-plugging.
+   */
+  private Set<String> localDisks(
+      ClusterId cluster, String namespace, String name, VirtualMachineFact vm) {
+    Set<String> discs = disks.localDiscs(cluster.name(), namespace, vm);
+    ClusterId other = sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
+    DiskChanges changes = DiskChanges.of(Optional.of(vm), definition(other, namespace, name));
+    if (changes.added().isEmpty()) {
+      return discs;
     }
+    List<String> plugged =
+        instance(cluster, namespace, name)
+            .map(VirtualMachineInstanceFact::addedClaims)
+            .orElse(List.of());
+    return Stream.concat(
+            discs.stream(),
+            changes.added().stream()
+                .filter(claim -> changes.isExtra(claim) && !plugged.contains(claim))
+                .filter(claim -> disks.awaitsProvisioning(cluster.name(), namespace, claim)))
+        .collect(Collectors.toSet());
+  }
 
-    private Optional<VirtualMachineFact> definition(
-            ClusterId cluster, String namespace, String name) {
-        return view.get(
-                VirtualMachineFact.class,
-                cluster.name(),
-                ResourceKind.VIRTUAL_MACHINE,
-                namespace,
-                name);
-    }
+  private Optional<VirtualMachineFact> definition(
+      ClusterId cluster, String namespace, String name) {
+    return view.get(
+        VirtualMachineFact.class, cluster.name(), ResourceKind.VIRTUAL_MACHINE, namespace, name);
+  }
 
-    /**
-     * The VM at the other site, if this site is unreachable and last reported it as deleted: the VM
-     * may have been recreated since, with new disks.
-     */
-    private Optional<VirtualMachineFact> twin(ClusterId cluster, String namespace, String name) {
-        return disks.isUnreachable(cluster.name())
-                ? sites.stream()
-                        .filter(site -> !site.equals(cluster))
-                        .flatMap(site -> definition(site, namespace, name).stream())
-                        .findFirst()
-                : Optional.empty();
-    }
+  /**
+   * The VM at the other site, if this site is unreachable and last reported it as deleted: the VM
+   * may have been recreated since, with new disks.
+   */
+  private Optional<VirtualMachineFact> twin(ClusterId cluster, String namespace, String name) {
+    return disks.isUnreachable(cluster.name())
+        ? sites.stream()
+            .filter(site -> !site.equals(cluster))
+            .flatMap(site -> definition(site, namespace, name).stream())
+            .findFirst()
+        : Optional.empty();
+  }
 
-    private Optional<VirtualMachineInstanceFact> instance(
-            ClusterId cluster, String namespace, String name) {
-        return view.get(
-                VirtualMachineInstanceFact.class,
-                cluster.name(),
-                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                namespace,
-                name);
-    }
+  private Optional<VirtualMachineInstanceFact> instance(
+      ClusterId cluster, String namespace, String name) {
+    return view.get(
+        VirtualMachineInstanceFact.class,
+        cluster.name(),
+        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+        namespace,
+        name);
+  }
 
-    Nodes nodes(ClusterId cluster) {
-        Map<String, NodeFact> nodes = new HashMap<>();
-        view.list(cluster.name(), ResourceKind.NODE, "")
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof NodeFact node) {
-                                nodes.put(name, node);
-                            }
-                        });
-        return new Nodes(nodes, passedTaints);
-    }
+  Nodes nodes(ClusterId cluster) {
+    Map<String, NodeFact> nodes = new HashMap<>();
+    view.list(cluster.name(), ResourceKind.NODE, "")
+        .forEach(
+            (name, fact) -> {
+              if (fact instanceof NodeFact node) {
+                nodes.put(name, node);
+              }
+            });
+    return new Nodes(nodes, passedTaints);
+  }
 
-    /** For a VM that may be in no group, and so has no remembered size. */
-    Demand demand(ClusterId cluster, SiteObjectName vm, VirtualMachineDefinition definition) {
-        Optional<PodSize> running =
-                sites.stream()
-                        .flatMap(
-                                site ->
-                                        view
-                                                .launchers(site.name(), vm.namespace(), vm.name())
-                                                .stream())
-                        .map(LauncherPodFact::size)
-                        .filter(Objects::nonNull)
-                        .findFirst();
-        return demand(cluster, vm.namespace(), vm.name(), definition)
-                .with(running, Demand.Ignored.NOTHING);
-    }
+  /** For a VM that may be in no group, and so has no remembered size. */
+  Demand demand(ClusterId cluster, SiteObjectName vm, VirtualMachineDefinition definition) {
+    Optional<PodSize> running =
+        sites.stream()
+            .flatMap(site -> view.launchers(site.name(), vm.namespace(), vm.name()).stream())
+            .map(LauncherPodFact::size)
+            .filter(Objects::nonNull)
+            .findFirst();
+    return demand(cluster, vm.namespace(), vm.name(), definition)
+        .with(running, Demand.Ignored.NOTHING);
+  }
 
-    private Demand demand(
-            ClusterId cluster, String namespace, String name, VirtualMachineDefinition definition) {
-        Demand vm =
-                Demand.of(
-                        namespace,
-                        name,
-                        definition,
-                        sizeByType(namespace, name),
-                        networkDevices(cluster, definition));
-        return vm.among(replicaNodes(cluster, namespace, name), takenNodes(cluster, vm));
-    }
+  private Demand demand(
+      ClusterId cluster, String namespace, String name, VirtualMachineDefinition definition) {
+    Demand vm =
+        Demand.of(
+            namespace,
+            name,
+            definition,
+            sizeByType(namespace, name),
+            networkDevices(cluster, definition));
+    return vm.among(replicaNodes(cluster, namespace, name), takenNodes(cluster, vm));
+  }
 
-    /** By anti-affinity rule of a VM, the nodes on which other VMs with that rule run. */
-    private Map<String, Set<String>> takenNodes(ClusterId cluster, Demand vm) {
-        if (vm.apart().isEmpty()) {
-            return Map.of();
-        }
-        Map<String, Set<String>> taken = new HashMap<>();
-        view.list(cluster.name(), ResourceKind.VIRTUAL_MACHINE_INSTANCE, vm.namespace())
-                .forEach(
-                        (other, fact) -> {
-                            if (fact instanceof VirtualMachineInstanceFact guest
-                                    && !other.equals(vm.name())
-                                    && !guest.isFinal()
-                                    && guest.node() != null) {
-                                String node = guest.node();
-                                definition(cluster, vm.namespace(), other)
-                                        .map(VirtualMachineFact::definition)
-                                        .map(VirtualMachineDefinition::host)
-                                        .map(HostNeeds::apart)
-                                        .orElse(List.of())
-                                        .forEach(
-                                                rule ->
-                                                        taken.computeIfAbsent(
-                                                                        rule, _ -> new HashSet<>())
-                                                                .add(node));
-                            }
-                        });
-        return taken;
+  /** By anti-affinity rule of a VM, the nodes on which other VMs with that rule run. */
+  private Map<String, Set<String>> takenNodes(ClusterId cluster, Demand vm) {
+    if (vm.apart().isEmpty()) {
+      return Map.of();
     }
+    Map<String, Set<String>> taken = new HashMap<>();
+    view.list(cluster.name(), ResourceKind.VIRTUAL_MACHINE_INSTANCE, vm.namespace())
+        .forEach(
+            (other, fact) -> {
+              if (fact instanceof VirtualMachineInstanceFact guest
+                  && !other.equals(vm.name())
+                  && !guest.isFinal()
+                  && guest.node() != null) {
+                String node = guest.node();
+                definition(cluster, vm.namespace(), other)
+                    .map(VirtualMachineFact::definition)
+                    .map(VirtualMachineDefinition::host)
+                    .map(HostNeeds::apart)
+                    .orElse(List.of())
+                    .forEach(rule -> taken.computeIfAbsent(rule, _ -> new HashSet<>()).add(node));
+              }
+            });
+    return taken;
+  }
 
-    /** The frontend PVCs have the same names at both sites, so either site's VM will do. */
-    private Set<String> replicaNodes(ClusterId cluster, String namespace, String name) {
-        Map<String, ClusterFact> volumes =
-                view.list(cluster.name(), ResourceKind.DRBD_VOLUME, namespace);
-        if (volumes.isEmpty()) {
-            return Set.of();
-        }
-        List<String> claims =
-                Stream.concat(Stream.of(cluster), sites.stream())
-                        .flatMap(site -> definition(site, namespace, name).stream())
-                        .findFirst()
-                        .map(VirtualMachineFact::claims)
-                        .orElse(List.of());
-        return volumes.values().stream()
-                .filter(CustomResourceFact.class::isInstance)
-                .map(fact -> ((CustomResourceFact) fact).status())
-                .filter(status -> claims.contains(status.path("frontendPVC").asText()))
-                .map(status -> status.path("nodeName").asText(""))
-                .filter(node -> !node.isEmpty())
-                .collect(Collectors.toSet());
+  /** The frontend PVCs have the same names at both sites, so either site's VM will do. */
+  private Set<String> replicaNodes(ClusterId cluster, String namespace, String name) {
+    Map<String, ClusterFact> volumes =
+        view.list(cluster.name(), ResourceKind.DRBD_VOLUME, namespace);
+    if (volumes.isEmpty()) {
+      return Set.of();
     }
+    List<String> claims =
+        Stream.concat(Stream.of(cluster), sites.stream())
+            .flatMap(site -> definition(site, namespace, name).stream())
+            .findFirst()
+            .map(VirtualMachineFact::claims)
+            .orElse(List.of());
+    return volumes.values().stream()
+        .filter(CustomResourceFact.class::isInstance)
+        .map(fact -> ((CustomResourceFact) fact).status())
+        .filter(status -> claims.contains(status.path("frontendPVC").asText()))
+        .map(status -> status.path("nodeName").asText(""))
+        .filter(node -> !node.isEmpty())
+        .collect(Collectors.toSet());
+  }
 
-    /**
-     * The devices that the VM's networks need. The networks of the other cluster may need others.
-     */
-    private List<String> networkDevices(ClusterId cluster, VirtualMachineDefinition vm) {
-        return vm.needs().stream()
-                .filter(need -> need.kind().equals(ResourceKind.NETWORK_ATTACHMENT.qualified()))
-                .flatMap(
-                        network ->
-                                view
-                                        .get(
-                                                ConfigurationFact.class,
-                                                cluster.name(),
-                                                ResourceKind.NETWORK_ATTACHMENT,
-                                                network.namespace(),
-                                                network.name())
-                                        .stream())
-                .map(network -> network.meta().annotations().get(ConfigurationFact.NETWORK_DEVICE))
-                .filter(Objects::nonNull)
-                .toList();
-    }
+  /** The devices that the VM's networks need. The networks of the other cluster may need others. */
+  private List<String> networkDevices(ClusterId cluster, VirtualMachineDefinition vm) {
+    return vm.needs().stream()
+        .filter(need -> need.kind().equals(ResourceKind.NETWORK_ATTACHMENT.qualified()))
+        .flatMap(
+            network ->
+                view
+                    .get(
+                        ConfigurationFact.class,
+                        cluster.name(),
+                        ResourceKind.NETWORK_ATTACHMENT,
+                        network.namespace(),
+                        network.name())
+                    .stream())
+        .map(network -> network.meta().annotations().get(ConfigurationFact.NETWORK_DEVICE))
+        .filter(Objects::nonNull)
+        .toList();
+  }
 
-    /** The size of a VM by its instance type, which is known where the VM runs. */
-    private Map<String, Long> sizeByType(String namespace, String name) {
-        return sites.stream()
-                .flatMap(site -> instance(site, namespace, name).stream())
-                .map(VirtualMachineInstanceFact::amounts)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(Map.of());
-    }
+  /** The size of a VM by its instance type, which is known where the VM runs. */
+  private Map<String, Long> sizeByType(String namespace, String name) {
+    return sites.stream()
+        .flatMap(site -> instance(site, namespace, name).stream())
+        .map(VirtualMachineInstanceFact::amounts)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(Map.of());
+  }
 }

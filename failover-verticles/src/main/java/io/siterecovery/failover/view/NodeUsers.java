@@ -23,36 +23,29 @@ import java.util.Set;
  */
 record NodeUsers(TenantView view, String deployment) {
 
-    AffectedGroups besides(GroupId group, String cluster, Set<String> nodes) {
-        List<Instance> found = new ArrayList<>();
-        for (String namespace : view.namespaces(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
-            Map<String, ClusterFact> instances =
-                    view.list(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace);
-            instances.forEach(
-                    (name, fact) -> {
-                        if (fact instanceof VirtualMachineInstanceFact vmi
-                                && !vmi.isFinal()
-                                && vmi.node() != null
-                                && nodes.contains(vmi.node())) {
-                            found.add(
-                                    new Instance(
-                                            Optional.of(vmi.node()),
-                                            claim(cluster, namespace, name),
-                                            Optional.empty()));
-                        }
-                    });
-        }
-        return TaintSafety.affectedGroups(deployment, group, nodes, found, Set.of(), _ -> false);
+  AffectedGroups besides(GroupId group, String cluster, Set<String> nodes) {
+    List<Instance> found = new ArrayList<>();
+    for (String namespace : view.namespaces(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
+      Map<String, ClusterFact> instances =
+          view.list(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace);
+      instances.forEach(
+          (name, fact) -> {
+            if (fact instanceof VirtualMachineInstanceFact vmi
+                && !vmi.isFinal()
+                && vmi.node() != null
+                && nodes.contains(vmi.node())) {
+              found.add(
+                  new Instance(
+                      Optional.of(vmi.node()), claim(cluster, namespace, name), Optional.empty()));
+            }
+          });
     }
+    return TaintSafety.affectedGroups(deployment, group, nodes, found, Set.of(), _ -> false);
+  }
 
-    private Optional<FencingToken> claim(String cluster, String namespace, String vm) {
-        return view.get(
-                        VirtualMachineFact.class,
-                        cluster,
-                        ResourceKind.VIRTUAL_MACHINE,
-                        namespace,
-                        vm)
-                .map(fact -> fact.meta().annotations().get(ApiGroups.CLAIM))
-                .flatMap(FencingToken::parse);
-    }
+  private Optional<FencingToken> claim(String cluster, String namespace, String vm) {
+    return view.get(VirtualMachineFact.class, cluster, ResourceKind.VIRTUAL_MACHINE, namespace, vm)
+        .map(fact -> fact.meta().annotations().get(ApiGroups.CLAIM))
+        .flatMap(FencingToken::parse);
+  }
 }

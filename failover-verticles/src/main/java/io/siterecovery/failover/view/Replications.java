@@ -43,324 +43,300 @@ import java.util.stream.Stream;
 /** Reads the replication state of a group's disks from the facts of a deployment. */
 final class Replications {
 
-    private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
+  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
-    private final TenantView view;
-    private final Tenant tenant;
-    private final boolean agentsRunActions;
+  private final TenantView view;
+  private final Tenant tenant;
+  private final boolean agentsRunActions;
 
-    Replications(TenantView view, Tenant tenant) {
-        this.view = view;
-        this.tenant = tenant;
-        this.agentsRunActions = tenant.zone().agentsRunDrbdActions();
+  Replications(TenantView view, Tenant tenant) {
+    this.view = view;
+    this.tenant = tenant;
+    this.agentsRunActions = tenant.zone().agentsRunDrbdActions();
+  }
+
+  /**
+   * All reports on all volumes: those at the active site, plus those that only the other site has,
+   * because disks outlive their VM.
+   */
+  Replication of(List<Site> sites, Optional<ObservedOwnership> ownership) {
+    Optional<ClusterId> activeSite = ownership.flatMap(o -> o.ownership().owner().home());
+    Optional<Site> from =
+        sites.stream().filter(s -> activeSite.map(s.cluster()::equals).orElse(true)).findFirst();
+    List<GroupVolume> volumes =
+        from.map(site -> volumes(knowingVolumes(site, sites), sites)).orElse(List.of());
+    List<NodeReport> reports =
+        volumes.stream()
+            .flatMap(v -> v.resource().stream())
+            .distinct()
+            .flatMap(r -> view.drbd(r).stream())
+            .map(this::report)
+            .toList();
+    List<NodeReport> all = new ArrayList<>(reports);
+    sites.stream()
+        .filter(this::isForgotten)
+        .forEach(site -> all.addAll(placeholders(site.cluster(), sites, reports)));
+    Replication replication =
+        new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
+    return replication
+        .withOutOfService(
+            nodes(
+                sites,
+                replication,
+                node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE)))
+        .withReady(nodes(sites, replication, NodeFact::ready))
+        .withOmitted(from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
+  }
+
+  /** A VM that was not recovered fails over from the standby site. */
+  private List<GroupVolume> omitted(
+      Site active, List<Site> sites, Optional<ObservedOwnership> ownership) {
+    Set<String> left =
+        ownership.map(o -> o.ownership().notRecoveredAt(active.cluster())).orElse(Set.of());
+    AddedDisks added = new AddedDisks(view, sites);
+    List<GroupVolume> omitted = new ArrayList<>();
+    for (Site site : sites) {
+      boolean isActive = site.cluster().equals(active.cluster());
+      site.members().stream()
+          .filter(member -> isActive != left.contains(member.name()))
+          .flatMap(member -> added.omitted(site, member))
+          .forEach(omitted::add);
     }
+    return omitted;
+  }
 
-    /**
-     * All reports on all volumes: those at the active site, plus those that only the other site
-     * has, because disks outlive their VM.
-     */
-    Replication of(List<Site> sites, Optional<ObservedOwnership> ownership) {
-        Optional<ClusterId> activeSite = ownership.flatMap(o -> o.ownership().owner().home());
-        Optional<Site> from =
-                sites.stream()
-                        .filter(s -> activeSite.map(s.cluster()::equals).orElse(true))
-                        .findFirst();
-        List<GroupVolume> volumes =
-                from.map(site -> volumes(knowingVolumes(site, sites), sites)).orElse(List.of());
-        List<NodeReport> reports =
-                volumes.stream()
-                        .flatMap(v -> v.resource().stream())
-                        .distinct()
-                        .flatMap(r -> view.drbd(r).stream())
-                        .map(this::report)
-                        .toList();
-        List<NodeReport> all = new ArrayList<>(reports);
-        sites.stream()
-                .filter(this::isForgotten)
-                .forEach(site -> all.addAll(placeholders(site.cluster(), sites, reports)));
-        Replication replication =
-                new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
-        return replication
-                .withOutOfService(
-                        nodes(
-                                sites,
-                                replication,
-                                node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE)))
-                .withReady(nodes(sites, replication, NodeFact::ready))
-                .withOmitted(
-                        from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
-    }
+  /** The last view of an unreachable site proves nothing: the node may have changed since. */
+  private Set<String> nodes(List<Site> sites, Replication replication, Predicate<NodeFact> test) {
+    List<ClusterId> known = sites.stream().filter(Site::known).map(Site::cluster).toList();
+    return replication
+        .hosts()
+        .filter(host -> known.contains(host.cluster()))
+        .filter(host -> node(host).filter(test).isPresent())
+        .map(Host::node)
+        .collect(Collectors.toSet());
+  }
 
-    /** A VM that was not recovered fails over from the standby site. */
-    private List<GroupVolume> omitted(
-            Site active, List<Site> sites, Optional<ObservedOwnership> ownership) {
-        Set<String> left =
-                ownership.map(o -> o.ownership().notRecoveredAt(active.cluster())).orElse(Set.of());
-        AddedDisks added = new AddedDisks(view, sites);
-        List<GroupVolume> omitted = new ArrayList<>();
-        for (Site site : sites) {
-            boolean isActive = site.cluster().equals(active.cluster());
-            site.members().stream()
-                    .filter(member -> isActive != left.contains(member.name()))
-                    .flatMap(member -> added.omitted(site, member))
-                    .forEach(omitted::add);
-        }
-        return omitted;
-    }
+  private Optional<NodeFact> node(Host host) {
+    return view.get(NodeFact.class, host.cluster().name(), ResourceKind.NODE, "", host.node());
+  }
 
-    /** The last view of an unreachable site proves nothing: the node may have changed since. */
-    private Set<String> nodes(List<Site> sites, Replication replication, Predicate<NodeFact> test) {
-        List<ClusterId> known = sites.stream().filter(Site::known).map(Site::cluster).toList();
-        return replication
-                .hosts()
-                .filter(host -> known.contains(host.cluster()))
-                .filter(host -> node(host).filter(test).isPresent())
-                .map(Host::node)
-                .collect(Collectors.toSet());
-    }
+  /** Whether the Nodes of a site are not known: it was lost, and so was Kafka's data. */
+  private boolean isForgotten(Site site) {
+    return !site.known() && view.list(site.cluster().name(), ResourceKind.NODE, "").isEmpty();
+  }
 
-    private Optional<NodeFact> node(Host host) {
-        return view.get(NodeFact.class, host.cluster().name(), ResourceKind.NODE, "", host.node());
+  /**
+   * An empty report from a non-reporting agent, for each peer that is not known to be elsewhere.
+   * Without it, verification would treat these nodes as absent and overlook a connection to them.
+   */
+  private List<NodeReport> placeholders(
+      ClusterId site, List<Site> sites, List<NodeReport> reports) {
+    Map<String, NodeReport> found = new TreeMap<>();
+    for (NodeReport report : reports) {
+      String resource = report.state().resource();
+      report.state().peers().stream()
+          .map(Peer::name)
+          .filter(
+              name ->
+                  sites.stream()
+                      .map(Site::cluster)
+                      .noneMatch(other -> !other.equals(site) && exists(other.name(), name)))
+          .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
+          .forEach(name -> found.put(resource + "/" + name, placeholder(site, name, resource)));
     }
+    return List.copyOf(found.values());
+  }
 
-    /** Whether the Nodes of a site are not known: it was lost, and so was Kafka's data. */
-    private boolean isForgotten(Site site) {
-        return !site.known() && view.list(site.cluster().name(), ResourceKind.NODE, "").isEmpty();
-    }
+  private NodeReport placeholder(ClusterId site, String node, String resource) {
+    DrbdResourceState nothing =
+        new DrbdResourceState(
+            node,
+            resource,
+            "",
+            0,
+            Instant.EPOCH,
+            Word.parse(Role.class, "Unknown"),
+            List.of(),
+            null,
+            null,
+            null,
+            List.of(),
+            List.of());
+    String siteId = view.reachability(site.name()).map(ReachabilityFact::siteId).orElse("");
+    return new NodeReport(site, siteId, node, nothing, new Heartbeat.Missing(), -1);
+  }
 
-    /**
-     * An empty report from a non-reporting agent, for each peer that is not known to be elsewhere.
-     * Without it, verification would treat these nodes as absent and overlook a connection to them.
-     */
-    private List<NodeReport> placeholders(
-            ClusterId site, List<Site> sites, List<NodeReport> reports) {
-        Map<String, NodeReport> found = new TreeMap<>();
-        for (NodeReport report : reports) {
-            String resource = report.state().resource();
-            report.state().peers().stream()
-                    .map(Peer::name)
-                    .filter(
-                            name ->
-                                    sites.stream()
-                                            .map(Site::cluster)
-                                            .noneMatch(
-                                                    other ->
-                                                            !other.equals(site)
-                                                                    && exists(other.name(), name)))
-                    .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
-                    .forEach(
-                            name ->
-                                    found.put(
-                                            resource + "/" + name,
-                                            placeholder(site, name, resource)));
-        }
-        return List.copyOf(found.values());
-    }
+  /**
+   * Hosts that DRBD lists but that never reported a disk: they were off when it was created, or
+   * have no agent.
+   */
+  private List<Host> unreportedPeers(List<Site> sites, List<NodeReport> reports) {
+    return reports.stream()
+        .flatMap(r -> r.state().peers().stream())
+        .map(Peer::name)
+        .distinct()
+        .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
+        .flatMap(name -> sites.stream().flatMap(site -> host(site.cluster(), name)))
+        .toList();
+  }
 
-    private NodeReport placeholder(ClusterId site, String node, String resource) {
-        DrbdResourceState nothing =
-                new DrbdResourceState(
-                        node,
-                        resource,
-                        "",
-                        0,
-                        Instant.EPOCH,
-                        Word.parse(Role.class, "Unknown"),
-                        List.of(),
-                        null,
-                        null,
-                        null,
-                        List.of(),
-                        List.of());
-        String siteId = view.reachability(site.name()).map(ReachabilityFact::siteId).orElse("");
-        return new NodeReport(site, siteId, node, nothing, new Heartbeat.Missing(), -1);
-    }
+  private Stream<Host> host(ClusterId cluster, String name) {
+    return exists(cluster.name(), name)
+        ? Stream.of(new Host(cluster, name, heartbeat(cluster.name(), name)))
+        : Stream.empty();
+  }
 
-    /**
-     * Hosts that DRBD lists but that never reported a disk: they were off when it was created, or
-     * have no agent.
-     */
-    private List<Host> unreportedPeers(List<Site> sites, List<NodeReport> reports) {
-        return reports.stream()
-                .flatMap(r -> r.state().peers().stream())
-                .map(Peer::name)
-                .distinct()
-                .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
-                .flatMap(name -> sites.stream().flatMap(site -> host(site.cluster(), name)))
-                .toList();
+  /** The hosts of a cluster that replaced a lost one; empty for any other cluster. */
+  Optional<List<Host>> ofReplacement(ClusterId cluster) {
+    String role =
+        cluster.name().equals(tenant.primary()) ? ReplacedSites.PRIMARY : ReplacedSites.DR;
+    if (!tenant.granted().replaced().wasReplaced(role)) {
+      return Optional.empty();
     }
+    return Optional.of(
+        view.heartbeats(cluster.name()).stream()
+            .flatMap(all -> all.beats().entrySet().stream())
+            .map(
+                heartbeat ->
+                    new Host(cluster, heartbeat.getKey(), toHeartbeat(heartbeat.getValue())))
+            .toList());
+  }
 
-    private Stream<Host> host(ClusterId cluster, String name) {
-        return exists(cluster.name(), name)
-                ? Stream.of(new Host(cluster, name, heartbeat(cluster.name(), name)))
-                : Stream.empty();
-    }
+  private Heartbeat heartbeat(String cluster, String node) {
+    return view.heartbeat(cluster, node)
+        .map(Replications::toHeartbeat)
+        .<Heartbeat>map(last -> last.withReloadingSince(view.reloadingSince(cluster, node)))
+        .orElse(new Heartbeat.Missing());
+  }
 
-    /** The hosts of a cluster that replaced a lost one; empty for any other cluster. */
-    Optional<List<Host>> ofReplacement(ClusterId cluster) {
-        String role =
-                cluster.name().equals(tenant.primary()) ? ReplacedSites.PRIMARY : ReplacedSites.DR;
-        if (!tenant.granted().replaced().wasReplaced(role)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                view.heartbeats(cluster.name()).stream()
-                        .flatMap(all -> all.beats().entrySet().stream())
-                        .map(
-                                heartbeat ->
-                                        new Host(
-                                                cluster,
-                                                heartbeat.getKey(),
-                                                toHeartbeat(heartbeat.getValue())))
-                        .toList());
-    }
+  /** Hosts that were removed from a cluster and remain in DRBD's configuration. */
+  private Set<String> removed(List<Site> sites, List<NodeReport> reports) {
+    List<String> clusters = sites.stream().map(site -> site.cluster().name()).toList();
+    boolean listed =
+        clusters.stream().noneMatch(c -> view.list(c, ResourceKind.NODE, "").isEmpty());
+    return reports.stream()
+        .filter(_ -> listed)
+        .flatMap(r -> r.state().peers().stream())
+        .filter(peer -> !peer.connection().is(ConnectionState.CONNECTED))
+        // A tie-breaker may be on neither site, and be down.
+        .filter(peer -> !peer.volumes().stream().allMatch(v -> Boolean.TRUE.equals(v.client())))
+        .map(Peer::name)
+        .filter(name -> clusters.stream().noneMatch(c -> exists(c, name)))
+        .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
+        .collect(Collectors.toSet());
+  }
 
-    private Heartbeat heartbeat(String cluster, String node) {
-        return view.heartbeat(cluster, node)
-                .map(Replications::toHeartbeat)
-                .<Heartbeat>map(last -> last.withReloadingSince(view.reloadingSince(cluster, node)))
-                .orElse(new Heartbeat.Missing());
-    }
+  private boolean exists(String cluster, String node) {
+    return view.list(cluster, ResourceKind.NODE, "").containsKey(node)
+        || view.heartbeat(cluster, node).isPresent();
+  }
 
-    /** Hosts that were removed from a cluster and remain in DRBD's configuration. */
-    private Set<String> removed(List<Site> sites, List<NodeReport> reports) {
-        List<String> clusters = sites.stream().map(site -> site.cluster().name()).toList();
-        boolean listed =
-                clusters.stream().noneMatch(c -> view.list(c, ResourceKind.NODE, "").isEmpty());
-        return reports.stream()
-                .filter(_ -> listed)
-                .flatMap(r -> r.state().peers().stream())
-                .filter(peer -> !peer.connection().is(ConnectionState.CONNECTED))
-                // A tie-breaker may be on neither site, and be down.
-                .filter(
-                        peer ->
-                                !peer.volumes().stream()
-                                        .allMatch(v -> Boolean.TRUE.equals(v.client())))
-                .map(Peer::name)
-                .filter(name -> clusters.stream().noneMatch(c -> exists(c, name)))
-                .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
-                .collect(Collectors.toSet());
-    }
+  /** The active site, or the other one if no volume of the active site is known any more. */
+  private Site knowingVolumes(Site active, List<Site> sites) {
+    boolean forgotten =
+        !active.known()
+            && view.list(active.cluster().name(), ResourceKind.PERSISTENT_VOLUME, "").isEmpty();
+    return sites.stream().filter(site -> forgotten && site.known()).findFirst().orElse(active);
+  }
 
-    private boolean exists(String cluster, String node) {
-        return view.list(cluster, ResourceKind.NODE, "").containsKey(node)
-                || view.heartbeat(cluster, node).isPresent();
+  private List<GroupVolume> volumes(Site activeSite, List<Site> sites) {
+    List<GroupVolume> volumes = new ArrayList<>(volumesOn(activeSite, sites).toList());
+    Set<String> handles =
+        volumes.stream().map(GroupVolume::handle).collect(Collectors.toCollection(HashSet::new));
+    for (Site other : sites) {
+      volumesOn(other, sites)
+          .filter(v -> v.resource().isPresent() && handles.add(v.handle()))
+          .forEach(volumes::add);
     }
+    for (Member member : activeSite.members()) {
+      if (member.vm().isEmpty() && volumes.stream().noneMatch(v -> v.vm().equals(member.name()))) {
+        String fault = "VM " + member.name() + " does not exist at either site";
+        volumes.add(new GroupVolume(member.name(), "?", Optional.empty(), 0, fault));
+      }
+    }
+    return volumes;
+  }
 
-    /** The active site, or the other one if no volume of the active site is known any more. */
-    private Site knowingVolumes(Site active, List<Site> sites) {
-        boolean forgotten =
-                !active.known()
-                        && view.list(active.cluster().name(), ResourceKind.PERSISTENT_VOLUME, "")
-                                .isEmpty();
-        return sites.stream().filter(site -> forgotten && site.known()).findFirst().orElse(active);
-    }
+  private Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
+    AddedDisks added = new AddedDisks(view, sites);
+    return site.members().stream()
+        .flatMap(
+            m ->
+                m.disks().stream()
+                    .filter(d -> !added.staysAt(site, m, d))
+                    .map(d -> volume(m, d, sites)));
+  }
 
-    private List<GroupVolume> volumes(Site activeSite, List<Site> sites) {
-        List<GroupVolume> volumes = new ArrayList<>(volumesOn(activeSite, sites).toList());
-        Set<String> handles =
-                volumes.stream()
-                        .map(GroupVolume::handle)
-                        .collect(Collectors.toCollection(HashSet::new));
-        for (Site other : sites) {
-            volumesOn(other, sites)
-                    .filter(v -> v.resource().isPresent() && handles.add(v.handle()))
-                    .forEach(volumes::add);
-        }
-        for (Member member : activeSite.members()) {
-            if (member.vm().isEmpty()
-                    && volumes.stream().noneMatch(v -> v.vm().equals(member.name()))) {
-                String fault = "VM " + member.name() + " does not exist at either site";
-                volumes.add(new GroupVolume(member.name(), "?", Optional.empty(), 0, fault));
-            }
-        }
-        return volumes;
+  private static GroupVolume volume(Member member, Disk disk, List<Site> sites) {
+    Optional<String> handle =
+        disk.pv().or(() -> copyOfVolume(disk, sites)).map(PersistentVolumeFact::volumeHandle);
+    if (handle.isEmpty()) {
+      String fault =
+          disk.pvc().isEmpty() ? "its PVC does not exist" : "its PVC is not bound to a volume";
+      return new GroupVolume(member.name(), disk.claim(), Optional.empty(), 0, fault);
     }
+    VolumeHandle volume = VolumeHandle.of(handle.get());
+    return new GroupVolume(
+        member.name(), disk.claim(), Optional.of(volume.resource()), volume.number(), "");
+  }
 
-    private Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
-        AddedDisks added = new AddedDisks(view, sites);
-        return site.members().stream()
-                .flatMap(
-                        m ->
-                                m.disks().stream()
-                                        .filter(d -> !added.staysAt(site, m, d))
-                                        .map(d -> volume(m, d, sites)));
-    }
+  /**
+   * The PV's copy at the other site, found by the volume name in the PVC. Used if a site was lost
+   * before it reported a new volume.
+   */
+  private static Optional<PersistentVolumeFact> copyOfVolume(Disk disk, List<Site> sites) {
+    Optional<String> name = volumeName(disk);
+    return name.isEmpty()
+        ? Optional.empty()
+        : sites.stream()
+            .flatMap(site -> site.members().stream())
+            .flatMap(member -> member.disks().stream())
+            .filter(other -> volumeName(other).equals(name))
+            .flatMap(other -> other.pv().stream())
+            .findFirst();
+  }
 
-    private static GroupVolume volume(Member member, Disk disk, List<Site> sites) {
-        Optional<String> handle =
-                disk.pv()
-                        .or(() -> copyOfVolume(disk, sites))
-                        .map(PersistentVolumeFact::volumeHandle);
-        if (handle.isEmpty()) {
-            String fault =
-                    disk.pvc().isEmpty()
-                            ? "its PVC does not exist"
-                            : "its PVC is not bound to a volume";
-            return new GroupVolume(member.name(), disk.claim(), Optional.empty(), 0, fault);
-        }
-        VolumeHandle volume = VolumeHandle.of(handle.get());
-        return new GroupVolume(
-                member.name(), disk.claim(), Optional.of(volume.resource()), volume.number(), "");
-    }
+  private static Optional<String> volumeName(Disk disk) {
+    return disk.pvc().map(PersistentVolumeClaimFact::volumeName);
+  }
 
-    /**
-     * The PV's copy at the other site, found by the volume name in the PVC. Used if a site was lost
-     * before it reported a new volume.
-     */
-    private static Optional<PersistentVolumeFact> copyOfVolume(Disk disk, List<Site> sites) {
-        Optional<String> name = volumeName(disk);
-        return name.isEmpty()
-                ? Optional.empty()
-                : sites.stream()
-                        .flatMap(site -> site.members().stream())
-                        .flatMap(member -> member.disks().stream())
-                        .filter(other -> volumeName(other).equals(name))
-                        .flatMap(other -> other.pv().stream())
-                        .findFirst();
-    }
+  private NodeReport report(RoutedDrbdState routed) {
+    String node = routed.state().node();
+    return new NodeReport(
+        new ClusterId(routed.cluster()),
+        routed.siteId(),
+        node,
+        routed.state(),
+        heartbeat(routed.cluster(), node),
+        view.acknowledgedOffset(routed.cluster(), node),
+        routed.appendedAt(),
+        actions(routed.cluster(), node));
+  }
 
-    private static Optional<String> volumeName(Disk disk) {
-        return disk.pvc().map(PersistentVolumeClaimFact::volumeName);
+  private AgentActions actions(String cluster, String node) {
+    if (!agentsRunActions) {
+      return AgentActions.MANUAL;
     }
+    return view.heartbeat(cluster, node)
+        .map(RoutedBeat::actions)
+        .flatMap(Word::known)
+        .map(
+            support ->
+                switch (support) {
+                  case ENABLED -> AgentActions.ENABLED;
+                  case DISABLED -> AgentActions.DISABLED;
+                  case NO_ACCESS -> AgentActions.NO_ACCESS;
+                })
+        .orElse(AgentActions.UNSUPPORTED);
+  }
 
-    private NodeReport report(RoutedDrbdState routed) {
-        String node = routed.state().node();
-        return new NodeReport(
-                new ClusterId(routed.cluster()),
-                routed.siteId(),
-                node,
-                routed.state(),
-                heartbeat(routed.cluster(), node),
-                view.acknowledgedOffset(routed.cluster(), node),
-                routed.appendedAt(),
-                actions(routed.cluster(), node));
-    }
-
-    private AgentActions actions(String cluster, String node) {
-        if (!agentsRunActions) {
-            return AgentActions.MANUAL;
-        }
-        return view.heartbeat(cluster, node)
-                .map(RoutedBeat::actions)
-                .flatMap(Word::known)
-                .map(
-                        support ->
-                                switch (support) {
-                                    case ENABLED -> AgentActions.ENABLED;
-                                    case DISABLED -> AgentActions.DISABLED;
-                                    case NO_ACCESS -> AgentActions.NO_ACCESS;
-                                })
-                .orElse(AgentActions.UNSUPPORTED);
-    }
-
-    static Heartbeat.Received toHeartbeat(RoutedBeat heartbeat) {
-        boolean moduleLoaded = !AgentBeat.NO_KERNEL_MODULE.equals(heartbeat.stream());
-        return new Heartbeat.Received(
-                heartbeat.incarnation(),
-                heartbeat.appendedAt(),
-                heartbeat.complete(),
-                moduleLoaded,
-                Optional.empty());
-    }
+  static Heartbeat.Received toHeartbeat(RoutedBeat heartbeat) {
+    boolean moduleLoaded = !AgentBeat.NO_KERNEL_MODULE.equals(heartbeat.stream());
+    return new Heartbeat.Received(
+        heartbeat.incarnation(),
+        heartbeat.appendedAt(),
+        heartbeat.complete(),
+        moduleLoaded,
+        Optional.empty());
+  }
 }

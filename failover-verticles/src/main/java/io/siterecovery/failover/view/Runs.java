@@ -8,9 +8,9 @@ import io.siterecovery.model.RecoveryRunStatus;
 /** Converts stored RecoveryRuns for the decisions in {@code core}. */
 public final class Runs {
 
-    public static Run of(TypedResource<RecoveryRunSpec, RecoveryRunStatus> run) {
-        return new Run(run.name(), run.meta(), run.spec(), run.status());
-    }
+  public static Run of(TypedResource<RecoveryRunSpec, RecoveryRunStatus> run) {
+    return new Run(run.name(), run.meta(), run.spec(), run.status());
+  }
 
-    private Runs() {}
+  private Runs() {}
 }

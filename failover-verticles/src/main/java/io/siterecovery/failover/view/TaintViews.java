@@ -30,104 +30,93 @@ import java.util.stream.Collectors;
 /** Reads the taints of DRBD's high-availability agents, and finds the groups that they affect. */
 final class TaintViews {
 
-    private final TenantView view;
-    private final Tenant tenant;
-    private final Set<String> keys;
+  private final TenantView view;
+  private final Tenant tenant;
+  private final Set<String> keys;
 
-    TaintViews(TenantView view, Tenant tenant) {
-        this.view = view;
-        this.tenant = tenant;
-        List<String> given = tenant.zone().drbdTaints();
-        this.keys = given == null ? Tolerations.DRBD_TAINTS : Set.copyOf(given);
-    }
+  TaintViews(TenantView view, Tenant tenant) {
+    this.view = view;
+    this.tenant = tenant;
+    List<String> given = tenant.zone().drbdTaints();
+    this.keys = given == null ? Tolerations.DRBD_TAINTS : Set.copyOf(given);
+  }
 
-    Set<String> keys() {
-        return keys;
-    }
+  Set<String> keys() {
+    return keys;
+  }
 
-    boolean any(ClusterId site) {
-        return view.hasTaints(site.name(), keys);
-    }
+  boolean any(ClusterId site) {
+    return view.hasTaints(site.name(), keys);
+  }
 
-    /** Nodes that have the start-up taint. */
-    Set<String> closed(ClusterId site) {
-        if (!view.hasTaints(site.name(), Set.of(ApiGroups.NODE_NOT_READY))) {
-            return Set.of();
-        }
-        Set<String> nodes = new TreeSet<>();
-        view.list(site.name(), ResourceKind.NODE, "")
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof NodeFact node
-                                    && node.taintKeys().contains(ApiGroups.NODE_NOT_READY)) {
-                                nodes.add(name);
-                            }
-                        });
-        return nodes;
+  /** Nodes that have the start-up taint. */
+  Set<String> closed(ClusterId site) {
+    if (!view.hasTaints(site.name(), Set.of(ApiGroups.NODE_NOT_READY))) {
+      return Set.of();
     }
+    Set<String> nodes = new TreeSet<>();
+    view.list(site.name(), ResourceKind.NODE, "")
+        .forEach(
+            (name, fact) -> {
+              if (fact instanceof NodeFact node
+                  && node.taintKeys().contains(ApiGroups.NODE_NOT_READY)) {
+                nodes.add(name);
+              }
+            });
+    return nodes;
+  }
 
-    /** The taints that affect a group. Nodes are read only if one of them has such a taint. */
-    DrbdTaints of(GroupId group, List<Site> sites, Replication replication) {
-        Map<ClusterId, List<NodeTaint>> blocking = new HashMap<>();
-        Map<ClusterId, AffectedGroups> bystanders = new HashMap<>();
-        for (Site site : sites) {
-            List<NodeTaint> taints =
-                    any(site.cluster())
-                            ? TaintSafety.blocking(
-                                    replication,
-                                    site.cluster(),
-                                    nodes(site.cluster()),
-                                    running(site))
-                            : List.of();
-            if (!taints.isEmpty()) {
-                blocking.put(site.cluster(), taints);
-                Set<String> nodes =
-                        taints.stream().map(NodeTaint::node).collect(Collectors.toSet());
-                bystanders.put(
-                        site.cluster(),
-                        new NodeUsers(view, tenant.name())
-                                .besides(group, site.cluster().name(), nodes));
-            }
-        }
-        return blocking.isEmpty()
-                ? DrbdTaints.NONE
-                : new DrbdTaints(
-                        "Tolerate".equals(tenant.zone().taintPolicy()),
-                        blocking,
-                        bystanders,
-                        Set.of());
+  /** The taints that affect a group. Nodes are read only if one of them has such a taint. */
+  DrbdTaints of(GroupId group, List<Site> sites, Replication replication) {
+    Map<ClusterId, List<NodeTaint>> blocking = new HashMap<>();
+    Map<ClusterId, AffectedGroups> bystanders = new HashMap<>();
+    for (Site site : sites) {
+      List<NodeTaint> taints =
+          any(site.cluster())
+              ? TaintSafety.blocking(
+                  replication, site.cluster(), nodes(site.cluster()), running(site))
+              : List.of();
+      if (!taints.isEmpty()) {
+        blocking.put(site.cluster(), taints);
+        Set<String> nodes = taints.stream().map(NodeTaint::node).collect(Collectors.toSet());
+        bystanders.put(
+            site.cluster(),
+            new NodeUsers(view, tenant.name()).besides(group, site.cluster().name(), nodes));
+      }
     }
+    return blocking.isEmpty()
+        ? DrbdTaints.NONE
+        : new DrbdTaints(
+            "Tolerate".equals(tenant.zone().taintPolicy()), blocking, bystanders, Set.of());
+  }
 
-    Taints withCause(List<NodeTaint> blocking, ClusterId site) {
-        return Taints.observed(
-                blocking,
-                TaintSafety.isCauseGone(
-                        blocking,
-                        view.drbdOf(site.name()).stream().map(RoutedDrbdState::state).toList()));
-    }
+  Taints withCause(List<NodeTaint> blocking, ClusterId site) {
+    return Taints.observed(
+        blocking,
+        TaintSafety.isCauseGone(
+            blocking, view.drbdOf(site.name()).stream().map(RoutedDrbdState::state).toList()));
+  }
 
-    private static Set<String> running(Site site) {
-        return site.members().stream()
-                .filter(m -> m.power() == Power.UP)
-                .map(Member::name)
-                .collect(Collectors.toSet());
-    }
+  private static Set<String> running(Site site) {
+    return site.members().stream()
+        .filter(m -> m.power() == Power.UP)
+        .map(Member::name)
+        .collect(Collectors.toSet());
+  }
 
-    private List<SiteNode> nodes(ClusterId cluster) {
-        List<SiteNode> nodes = new ArrayList<>();
-        view.list(cluster.name(), ResourceKind.NODE, "")
-                .forEach(
-                        (name, fact) -> {
-                            if (fact instanceof NodeFact node) {
-                                nodes.add(
-                                        new SiteNode(
-                                                name,
-                                                node.ready() && !node.unschedulable(),
-                                                node.taintKeys().stream()
-                                                        .filter(keys::contains)
-                                                        .toList()));
-                            }
-                        });
-        return nodes;
-    }
+  private List<SiteNode> nodes(ClusterId cluster) {
+    List<SiteNode> nodes = new ArrayList<>();
+    view.list(cluster.name(), ResourceKind.NODE, "")
+        .forEach(
+            (name, fact) -> {
+              if (fact instanceof NodeFact node) {
+                nodes.add(
+                    new SiteNode(
+                        name,
+                        node.ready() && !node.unschedulable(),
+                        node.taintKeys().stream().filter(keys::contains).toList()));
+              }
+            });
+    return nodes;
+  }
 }

@@ -24,97 +24,90 @@ import java.util.stream.Stream;
  * unprotected} shows.
  */
 public record UnprotectedVms(TenantView view, GroupViews views, Tenant tenant) {
-    public Map<String, Integer> byReason() {
-        Map<String, Integer> counts = new HashMap<>();
-        reasons().values().forEach(reason -> counts.merge(reason, 1, Integer::sum));
-        return counts;
-    }
+  public Map<String, Integer> byReason() {
+    Map<String, Integer> counts = new HashMap<>();
+    reasons().values().forEach(reason -> counts.merge(reason, 1, Integer::sum));
+    return counts;
+  }
 
-    public Map<ObjectName, String> reasons() {
-        Map<ObjectName, String> reasons = new HashMap<>();
-        Map<ObjectName, String> reported = reported();
-        Set<String> tests =
-                view
-                        .list(FactKey.QUORUM, ResourceKind.TEST_FAILOVER, tenant.namespace())
-                        .values()
-                        .stream()
-                        .map(
-                                test ->
-                                        ((CustomResourceFact) test)
-                                                .spec()
-                                                .path("testNamespace")
-                                                .asText(CloneNames.DEFAULT_NAMESPACE))
-                        .collect(Collectors.toSet());
-        for (ClusterId site : views.sites()) {
-            for (String namespace : view.namespaces(site.name(), ResourceKind.VIRTUAL_MACHINE)) {
-                if (!tests.contains(namespace)) {
-                    view.list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
-                            .forEach(
-                                    (name, fact) -> {
-                                        ObjectName vm = new ObjectName(namespace, name);
-                                        reason(vm, (VirtualMachineFact) fact, reported)
-                                                .ifPresent(
-                                                        reason ->
-                                                                reasons.merge(
-                                                                        vm,
-                                                                        reason,
-                                                                        (one, other) ->
-                                                                                one.equals(
-                                                                                                UnprotectedVm
-                                                                                                        .EXEMPT)
-                                                                                        ? one
-                                                                                        : other));
-                                    });
-                }
-            }
+  public Map<ObjectName, String> reasons() {
+    Map<ObjectName, String> reasons = new HashMap<>();
+    Map<ObjectName, String> reported = reported();
+    Set<String> tests =
+        view.list(FactKey.QUORUM, ResourceKind.TEST_FAILOVER, tenant.namespace()).values().stream()
+            .map(
+                test ->
+                    ((CustomResourceFact) test)
+                        .spec()
+                        .path("testNamespace")
+                        .asText(CloneNames.DEFAULT_NAMESPACE))
+            .collect(Collectors.toSet());
+    for (ClusterId site : views.sites()) {
+      for (String namespace : view.namespaces(site.name(), ResourceKind.VIRTUAL_MACHINE)) {
+        if (!tests.contains(namespace)) {
+          view.list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
+              .forEach(
+                  (name, fact) -> {
+                    ObjectName vm = new ObjectName(namespace, name);
+                    reason(vm, (VirtualMachineFact) fact, reported)
+                        .ifPresent(
+                            reason ->
+                                reasons.merge(
+                                    vm,
+                                    reason,
+                                    (one, other) ->
+                                        one.equals(UnprotectedVm.EXEMPT) ? one : other));
+                  });
         }
-        return reasons;
+      }
     }
+    return reasons;
+  }
 
-    private Optional<String> reason(
-            ObjectName vm, VirtualMachineFact fact, Map<ObjectName, String> reported) {
-        Map<String, String> annotations = fact.meta().annotations();
-        boolean isStandbyCopy = annotations.containsKey(ApiGroups.COPY_OF) && fact.halted();
-        if (isStandbyCopy
-                || (!reported.containsKey(vm)
-                        && views.memberOf(vm.namespace(), vm.name()).isPresent())) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                annotations.containsKey(ApiGroups.UNPROTECTED_BECAUSE)
-                        ? UnprotectedVm.EXEMPT
-                        : reported.getOrDefault(vm, UnprotectedVm.NO_GROUP));
+  private Optional<String> reason(
+      ObjectName vm, VirtualMachineFact fact, Map<ObjectName, String> reported) {
+    Map<String, String> annotations = fact.meta().annotations();
+    boolean isStandbyCopy = annotations.containsKey(ApiGroups.COPY_OF) && fact.halted();
+    if (isStandbyCopy
+        || (!reported.containsKey(vm) && views.memberOf(vm.namespace(), vm.name()).isPresent())) {
+      return Optional.empty();
     }
+    return Optional.of(
+        annotations.containsKey(ApiGroups.UNPROTECTED_BECAUSE)
+            ? UnprotectedVm.EXEMPT
+            : reported.getOrDefault(vm, UnprotectedVm.NO_GROUP));
+  }
 
-    /**
-     * The entries of {@code status.unprotected}. The status at an unreachable site is not updated,
-     * so it does not count.
-     */
-    private Map<ObjectName, String> reported() {
-        Map<ObjectName, String> reported = new HashMap<>();
-        for (String cluster :
-                Stream.concat(
-                                views.sites().stream().filter(views::known).map(ClusterId::name),
-                                Stream.of(FactKey.QUORUM))
-                        .toList()) {
-            for (String namespace : view.namespaces(cluster, ResourceKind.PROTECTION_GROUP)) {
-                for (ClusterFact fact :
-                        view.list(cluster, ResourceKind.PROTECTION_GROUP, namespace).values()) {
-                    CustomResourceFact group = (CustomResourceFact) fact;
-                    String ofVms =
-                            cluster.equals(FactKey.QUORUM)
-                                    ? group.spec().findPath("namespace").asText()
-                                    : namespace;
-                    group.status()
-                            .path("unprotected")
-                            .forEach(
-                                    vm ->
-                                            reported.put(
-                                                    new ObjectName(ofVms, vm.path("name").asText()),
-                                                    vm.path("reason").asText()));
-                }
-            }
+  /**
+   * The entries of {@code status.unprotected}. The status at an unreachable site is not updated, so
+   * it does not count.
+   */
+  private Map<ObjectName, String> reported() {
+    Map<ObjectName, String> reported = new HashMap<>();
+    for (String cluster :
+        Stream.concat(
+                views.sites().stream().filter(views::known).map(ClusterId::name),
+                Stream.of(FactKey.QUORUM))
+            .toList()) {
+      for (String namespace : view.namespaces(cluster, ResourceKind.PROTECTION_GROUP)) {
+        for (ClusterFact fact :
+            view.list(cluster, ResourceKind.PROTECTION_GROUP, namespace).values()) {
+          CustomResourceFact group = (CustomResourceFact) fact;
+          String ofVms =
+              cluster.equals(FactKey.QUORUM)
+                  ? group.spec().findPath("namespace").asText()
+                  : namespace;
+          group
+              .status()
+              .path("unprotected")
+              .forEach(
+                  vm ->
+                      reported.put(
+                          new ObjectName(ofVms, vm.path("name").asText()),
+                          vm.path("reason").asText()));
         }
-        return reported;
+      }
     }
+    return reported;
+  }
 }

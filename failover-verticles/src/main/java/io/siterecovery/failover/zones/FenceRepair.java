@@ -20,48 +20,47 @@ import java.util.Optional;
  * Administrators may have removed them meanwhile, to start VMs without the control plane.
  */
 public final class FenceRepair implements Capability {
-    private final DeploymentServices services;
-    private final ReconcileQueue<ClusterId> queue;
+  private final DeploymentServices services;
+  private final ReconcileQueue<ClusterId> queue;
 
-    /** Since when each cluster has been reachable. */
-    private final Map<String, Instant> reachableSince = new HashMap<>();
+  /** Since when each cluster has been reachable. */
+  private final Map<String, Instant> reachableSince = new HashMap<>();
 
-    public FenceRepair(DeploymentServices services) {
-        this.services = services;
-        this.queue = services.runtime().queue(_ -> Urgency.NORMAL, this::repair);
-    }
+  public FenceRepair(DeploymentServices services) {
+    this.services = services;
+    this.queue = services.runtime().queue(_ -> Urgency.NORMAL, this::repair);
+  }
 
-    @Override
-    public void changed(ChangeBatch batch) {
-        if (batch.everything()) {
-            boolean quorumClusterReturned = hasReturned(FactKey.QUORUM);
-            for (ClusterId site : services.views().sites()) {
-                if (hasReturned(site.name()) || quorumClusterReturned) {
-                    queue.enqueue(site);
-                }
-            }
+  @Override
+  public void changed(ChangeBatch batch) {
+    if (batch.everything()) {
+      boolean quorumClusterReturned = hasReturned(FactKey.QUORUM);
+      for (ClusterId site : services.views().sites()) {
+        if (hasReturned(site.name()) || quorumClusterReturned) {
+          queue.enqueue(site);
         }
+      }
     }
+  }
 
-    private boolean hasReturned(String cluster) {
-        Optional<Instant> since =
-                services.view()
-                        .reachability(cluster)
-                        .filter(ReachabilityFact::reachable)
-                        .map(ReachabilityFact::since);
-        return since.map(now -> reachableSince.put(cluster, now))
-                .filter(before -> !before.equals(since.get()))
-                .isPresent();
-    }
+  private boolean hasReturned(String cluster) {
+    Optional<Instant> since =
+        services
+            .view()
+            .reachability(cluster)
+            .filter(ReachabilityFact::reachable)
+            .map(ReachabilityFact::since);
+    return since
+        .map(now -> reachableSince.put(cluster, now))
+        .filter(before -> !before.equals(since.get()))
+        .isPresent();
+  }
 
-    private Optional<Instant> repair(ClusterId site) {
-        // An unreachable site is repaired when it returns.
-        if (services.view()
-                .reachability(site.name())
-                .filter(ReachabilityFact::reachable)
-                .isPresent()) {
-            await(services.policies().repair(services.ports().cluster(site.name())));
-        }
-        return Optional.empty();
+  private Optional<Instant> repair(ClusterId site) {
+    // An unreachable site is repaired when it returns.
+    if (services.view().reachability(site.name()).filter(ReachabilityFact::reachable).isPresent()) {
+      await(services.policies().repair(services.ports().cluster(site.name())));
     }
+    return Optional.empty();
+  }
 }

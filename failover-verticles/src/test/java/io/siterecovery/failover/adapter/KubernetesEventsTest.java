@@ -12,40 +12,40 @@ import org.junit.jupiter.api.Test;
 
 class KubernetesEventsTest {
 
-    @Test
-    void steps_of_one_second_are_listed_in_their_order() {
-        List<GenericKubernetesResource> reported =
-                List.of(
-                        event("Closing", NOW, 9),
-                        event("StoppingVMs", NOW.plusMillis(20), 10),
-                        event("Proving", NOW.plusMillis(20), 11),
-                        event("Granting", NOW.plusMillis(300), 12));
-        assertThat(reported.stream().map(e -> e.getMetadata().getName())).isSorted();
-        assertThat(reported.stream().map(e -> InMemoryCluster.text(e, "/eventTime")))
-                .startsWith("2026-11-21T10:00:00.000000Z", "2026-11-21T10:00:00.020000Z");
-    }
+  @Test
+  void steps_of_one_second_are_listed_in_their_order() {
+    List<GenericKubernetesResource> reported =
+        List.of(
+            event("Closing", NOW, 9),
+            event("StoppingVMs", NOW.plusMillis(20), 10),
+            event("Proving", NOW.plusMillis(20), 11),
+            event("Granting", NOW.plusMillis(300), 12));
+    assertThat(reported.stream().map(e -> e.getMetadata().getName())).isSorted();
+    assertThat(reported.stream().map(e -> InMemoryCluster.text(e, "/eventTime")))
+        .startsWith("2026-11-21T10:00:00.000000Z", "2026-11-21T10:00:00.020000Z");
+  }
 
-    @Test
-    void an_event_with_a_long_message_has_no_exact_time() {
-        String all = "é".repeat(600);
-        GenericKubernetesResource event = event(all, NOW, 1);
-        assertThat(InMemoryCluster.text(event, "/message")).isEqualTo(all);
-        assertThat(InMemoryCluster.text(event, "/eventTime")).isEmpty();
-        assertThat(InMemoryCluster.text(event, "/lastTimestamp")).isEqualTo(NOW.toString());
-    }
+  @Test
+  void an_event_with_a_long_message_has_no_exact_time() {
+    String all = "é".repeat(600);
+    GenericKubernetesResource event = event(all, NOW, 1);
+    assertThat(InMemoryCluster.text(event, "/message")).isEqualTo(all);
+    assertThat(InMemoryCluster.text(event, "/eventTime")).isEmpty();
+    assertThat(InMemoryCluster.text(event, "/lastTimestamp")).isEqualTo(NOW.toString());
+  }
 
-    @Test
-    void a_long_name_leaves_room_for_the_time() {
-        String longest = "x".repeat(253);
-        assertThat(about(longest, "").object(NOW, "us", 1).getMetadata().getName()).hasSize(253);
-    }
+  @Test
+  void a_long_name_leaves_room_for_the_time() {
+    String longest = "x".repeat(253);
+    assertThat(about(longest, "").object(NOW, "us", 1).getMetadata().getName()).hasSize(253);
+  }
 
-    private static GenericKubernetesResource event(String message, Instant at, long count) {
-        return about("web", message).object(at, "us", count);
-    }
+  private static GenericKubernetesResource event(String message, Instant at, long count) {
+    return about("web", message).object(at, "us", count);
+  }
 
-    private static KubernetesEvent about(String name, String message) {
-        return new KubernetesEvent(
-                ResourceKind.FAILOVER, "dr-prod", name, "uid", "Step", message, false);
-    }
+  private static KubernetesEvent about(String name, String message) {
+    return new KubernetesEvent(
+        ResourceKind.FAILOVER, "dr-prod", name, "uid", "Step", message, false);
+  }
 }

@@ -17,54 +17,45 @@ import org.junit.jupiter.api.Test;
 
 class OwnershipStoreTest {
 
-    private static final GroupId GROUP = new GroupId("shop", "web");
+  private static final GroupId GROUP = new GroupId("shop", "web");
 
-    /** An API server whose ownership has the uid {@code u} and the resourceVersion 8. */
-    private final KubernetesApi quorum =
-            SampleServices.answering(
-                    KubernetesApi.class,
-                    (method, arguments) ->
-                            method.equals("name")
-                                    ? "quorum"
-                                    : method.equals("create")
-                                                    || arguments[3].equals(
-                                                            method.equals("deleteUnchanged")
-                                                                    ? "8"
-                                                                    : "u")
-                                            ? Future.succeededFuture()
-                                            : Future.failedFuture(
-                                                    new KubernetesFailure(
-                                                            KubernetesFailure.Reason.CONFLICT,
-                                                            409,
-                                                            "changed")));
+  /** An API server whose ownership has the uid {@code u} and the resourceVersion 8. */
+  private final KubernetesApi quorum =
+      SampleServices.answering(
+          KubernetesApi.class,
+          (method, arguments) ->
+              method.equals("name")
+                  ? "quorum"
+                  : method.equals("create")
+                          || arguments[3].equals(method.equals("deleteUnchanged") ? "8" : "u")
+                      ? Future.succeededFuture()
+                      : Future.failedFuture(
+                          new KubernetesFailure(
+                              KubernetesFailure.Reason.CONFLICT, 409, "changed")));
 
-    private final OwnershipStore store =
-            new OwnershipStore(quorum, "dr-prod", new TenantView(_ -> {}));
+  private final OwnershipStore store =
+      new OwnershipStore(quorum, "dr-prod", new TenantView(_ -> {}));
 
-    private final Deletions deletions =
-            new Deletions(
-                    SampleServices.of(
-                                    new TenantView(_ -> {}),
-                                    quorum,
-                                    new Decisions.Core(),
-                                    new ManualTime(Instant.EPOCH))
-                            .ports());
+  private final Deletions deletions =
+      new Deletions(
+          SampleServices.of(
+                  new TenantView(_ -> {}),
+                  quorum,
+                  new Decisions.Core(),
+                  new ManualTime(Instant.EPOCH))
+              .ports());
 
-    @Test
-    void an_ownership_that_has_changed_since_it_was_read_is_not_deleted() {
-        assertThat(
-                        store.delete(
-                                        GROUP,
-                                        new ObservedOwnership("u", "7", Ownership.unclaimed()),
-                                        deletions)
-                                .failed())
-                .isTrue();
-        assertThat(
-                        store.delete(
-                                        GROUP,
-                                        new ObservedOwnership("u", "8", Ownership.unclaimed()),
-                                        deletions)
-                                .succeeded())
-                .isTrue();
-    }
+  @Test
+  void an_ownership_that_has_changed_since_it_was_read_is_not_deleted() {
+    assertThat(
+            store
+                .delete(GROUP, new ObservedOwnership("u", "7", Ownership.unclaimed()), deletions)
+                .failed())
+        .isTrue();
+    assertThat(
+            store
+                .delete(GROUP, new ObservedOwnership("u", "8", Ownership.unclaimed()), deletions)
+                .succeeded())
+        .isTrue();
+  }
 }

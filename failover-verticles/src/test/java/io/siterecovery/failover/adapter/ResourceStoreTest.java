@@ -24,62 +24,61 @@ import org.junit.jupiter.api.Test;
 
 class ResourceStoreTest {
 
-    /** A kind that the product does not know. */
-    private static final TypedKind<Spec, Status> WIDGET =
-            new TypedKind<>(
-                    new ResourceKind("example.com", "v1", "Widget", "widgets", true),
-                    Spec.class,
-                    Status.class);
+  /** A kind that the product does not know. */
+  private static final TypedKind<Spec, Status> WIDGET =
+      new TypedKind<>(
+          new ResourceKind("example.com", "v1", "Widget", "widgets", true),
+          Spec.class,
+          Status.class);
 
-    record Spec(int size) {}
+  record Spec(int size) {}
 
-    record Status(@Nullable List<Condition> conditions) {}
+  record Status(@Nullable List<Condition> conditions) {}
 
-    private final List<Change> changes = new ArrayList<>();
-    private final TenantView view = new TenantView(changes::add);
-    private final ResourceStore<Spec, Status> widgets =
-            SampleServices.of(
-                            view,
-                            new InMemoryCluster("quorum"),
-                            new Decisions.Core(),
-                            new ManualTime(Instant.EPOCH))
-                    .store(WIDGET);
+  private final List<Change> changes = new ArrayList<>();
+  private final TenantView view = new TenantView(changes::add);
+  private final ResourceStore<Spec, Status> widgets =
+      SampleServices.of(
+              view,
+              new InMemoryCluster("quorum"),
+              new Decisions.Core(),
+              new ManualTime(Instant.EPOCH))
+          .store(WIDGET);
 
-    @Test
-    void a_write_reaches_the_view_and_the_capabilities_before_the_watch() {
-        widgets.create("a", new Spec(1), Map.of());
+  @Test
+  void a_write_reaches_the_view_and_the_capabilities_before_the_watch() {
+    widgets.create("a", new Spec(1), Map.of());
 
-        assertThat(spec("a")).isEqualTo(new Spec(1));
-        assertThat(new ChangeBatch(false, changes, List.of(), List.of()).namesIn(widgets))
-                .containsExactly("a");
-    }
+    assertThat(spec("a")).isEqualTo(new Spec(1));
+    assertThat(new ChangeBatch(false, changes, List.of(), List.of()).namesIn(widgets))
+        .containsExactly("a");
+  }
 
-    @Test
-    void each_version_is_parsed_once() {
-        widgets.create("a", new Spec(1), Map.of());
-        Spec first = spec("a");
-        assertThat(spec("a")).isSameAs(first);
+  @Test
+  void each_version_is_parsed_once() {
+    widgets.create("a", new Spec(1), Map.of());
+    Spec first = spec("a");
+    assertThat(spec("a")).isSameAs(first);
 
-        widgets.named("a")
-                .mergePatch(
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .set("spec", ResourceJson.write(new Spec(2))));
+    widgets
+        .named("a")
+        .mergePatch(
+            JsonNodeFactory.instance.objectNode().set("spec", ResourceJson.write(new Spec(2))));
 
-        assertThat(spec("a")).isEqualTo(new Spec(2));
-    }
+    assertThat(spec("a")).isEqualTo(new Spec(2));
+  }
 
-    @Test
-    void a_malformed_object_does_not_hide_the_others() {
-        widgets.named("a").create(JsonNodeFactory.instance.objectNode(), Map.of());
-        widgets.create("b", new Spec(1), Map.of());
+  @Test
+  void a_malformed_object_does_not_hide_the_others() {
+    widgets.named("a").create(JsonNodeFactory.instance.objectNode(), Map.of());
+    widgets.create("b", new Spec(1), Map.of());
 
-        assertThat(widgets.cached())
-                .map(TypedResource::readableSpec)
-                .containsExactly(Optional.empty(), Optional.of(new Spec(1)));
-    }
+    assertThat(widgets.cached())
+        .map(TypedResource::readableSpec)
+        .containsExactly(Optional.empty(), Optional.of(new Spec(1)));
+  }
 
-    private Spec spec(String name) {
-        return widgets.cached(name).orElseThrow().spec();
-    }
+  private Spec spec(String name) {
+    return widgets.cached(name).orElseThrow().spec();
+  }
 }

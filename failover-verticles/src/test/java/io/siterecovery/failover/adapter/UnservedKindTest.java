@@ -33,68 +33,67 @@ import org.junit.jupiter.api.Test;
  */
 class UnservedKindTest {
 
-    private final TenantView view = new TenantView(_ -> {});
-    private final ManualTime time = new ManualTime(Instant.EPOCH);
-    private String notFound = "404 page not found";
-    private final DeploymentServices services =
-            SampleServices.of(
-                    view,
-                    SampleServices.answering(KubernetesApi.class, (method, _) -> respond(method)),
-                    new Decisions.Core(),
-                    time);
+  private final TenantView view = new TenantView(_ -> {});
+  private final ManualTime time = new ManualTime(Instant.EPOCH);
+  private String notFound = "404 page not found";
+  private final DeploymentServices services =
+      SampleServices.of(
+          view,
+          SampleServices.answering(KubernetesApi.class, (method, _) -> respond(method)),
+          new Decisions.Core(),
+          time);
 
-    @Test
-    void a_failover_stays_in_the_view() {
-        FactKey key = failover(FactKey.QUORUM, "dr-prod");
-        Failovers failovers = new Failovers(services);
+  @Test
+  void a_failover_stays_in_the_view() {
+    FactKey key = failover(FactKey.QUORUM, "dr-prod");
+    Failovers failovers = new Failovers(services);
 
-        assertEvictedOnlyWhenGone(key, () -> failovers.changed(ChangeBatch.EVERYTHING));
-    }
+    assertEvictedOnlyWhenGone(key, () -> failovers.changed(ChangeBatch.EVERYTHING));
+  }
 
-    @Test
-    void a_request_at_a_site_stays_in_the_view() {
-        FactKey key = failover("west", "shop");
-        ObjectRef ref = new ObjectRef("west", ResourceKind.FAILOVER, "shop", "web");
-        var mirror = new RequestPolicy.Step.Mirror(ref, "1", JsonNodeFactory.instance.objectNode());
+  @Test
+  void a_request_at_a_site_stays_in_the_view() {
+    FactKey key = failover("west", "shop");
+    ObjectRef ref = new ObjectRef("west", ResourceKind.FAILOVER, "shop", "web");
+    var mirror = new RequestPolicy.Step.Mirror(ref, "1", JsonNodeFactory.instance.objectNode());
 
-        assertEvictedOnlyWhenGone(
-                key, () -> new RequestEffects(services.ports(), view).execute(mirror));
-    }
+    assertEvictedOnlyWhenGone(
+        key, () -> new RequestEffects(services.ports(), view).execute(mirror));
+  }
 
-    private void assertEvictedOnlyWhenGone(FactKey key, Runnable write) {
-        write.run();
-        time.pass(Duration.ofMillis(1));
-        assertThat(view.get(key)).isPresent();
+  private void assertEvictedOnlyWhenGone(FactKey key, Runnable write) {
+    write.run();
+    time.pass(Duration.ofMillis(1));
+    assertThat(view.get(key)).isPresent();
 
-        notFound = "failovers.siterecovery.trilio.io \"web\" not found";
-        write.run();
-        time.pass(Duration.ofSeconds(2));
-        assertThat(view.get(key)).isEmpty();
-    }
+    notFound = "failovers.siterecovery.trilio.io \"web\" not found";
+    write.run();
+    time.pass(Duration.ofSeconds(2));
+    assertThat(view.get(key)).isEmpty();
+  }
 
-    private FactKey failover(String cluster, String namespace) {
-        FactKey key = new FactKey(cluster, ResourceKind.FAILOVER.qualified(), namespace, "web");
-        view.apply(
-                key,
-                new CustomResourceFact(
-                        new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
-                        List.of(),
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("protectionGroup", "web")
-                                .put("targetCluster", "west"),
-                        JsonNodeFactory.instance.objectNode()));
-        return key;
-    }
+  private FactKey failover(String cluster, String namespace) {
+    FactKey key = new FactKey(cluster, ResourceKind.FAILOVER.qualified(), namespace, "web");
+    view.apply(
+        key,
+        new CustomResourceFact(
+            new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
+            List.of(),
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("protectionGroup", "web")
+                .put("targetCluster", "west"),
+            JsonNodeFactory.instance.objectNode()));
+    return key;
+  }
 
-    private Object respond(String method) {
-        return switch (method) {
-            case "name" -> "west";
-            case "get" -> Future.succeededFuture(Optional.empty());
-            default ->
-                    Future.failedFuture(
-                            new KubernetesFailure(
-                                    KubernetesFailure.Reason.NOT_FOUND, 404, notFound));
-        };
-    }
+  private Object respond(String method) {
+    return switch (method) {
+      case "name" -> "west";
+      case "get" -> Future.succeededFuture(Optional.empty());
+      default ->
+          Future.failedFuture(
+              new KubernetesFailure(KubernetesFailure.Reason.NOT_FOUND, 404, notFound));
+    };
+  }
 }

@@ -45,214 +45,205 @@ import org.junit.jupiter.api.Test;
 /** Checks when statuses are composed, because that is the most expensive work for a group. */
 class GroupStatusesTest {
 
-    private static final GroupId GROUP = new GroupId("shop", "web");
-    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  private static final GroupId GROUP = new GroupId("shop", "web");
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    private final ManualTime time = new ManualTime(START);
-    private final TenantView view = new TenantView(_ -> {});
-    private final List<Instant> composed = new ArrayList<>();
-    private final List<Instant> patched = new ArrayList<>();
-    private Runnable whileWriting = () -> {};
-    private int version;
-    private final GroupStatuses statuses = statuses();
+  private final ManualTime time = new ManualTime(START);
+  private final TenantView view = new TenantView(_ -> {});
+  private final List<Instant> composed = new ArrayList<>();
+  private final List<Instant> patched = new ArrayList<>();
+  private Runnable whileWriting = () -> {};
+  private int version;
+  private final GroupStatuses statuses = statuses();
 
-    @Test
-    void after_a_start_it_waits_until_the_sites_are_listed() {
-        listed("east", true);
-        listed("west", false);
-        statuses.enqueue(GROUP);
-        time.pass(Duration.ofSeconds(3));
-        assertThat(composed).isEmpty();
-        listed("west", true);
-        statuses.enqueueWithAll(GROUP);
-        time.pass(Duration.ofSeconds(3));
-        assertThat(composed).containsExactly(START.plusSeconds(4));
+  @Test
+  void after_a_start_it_waits_until_the_sites_are_listed() {
+    listed("east", true);
+    listed("west", false);
+    statuses.enqueue(GROUP);
+    time.pass(Duration.ofSeconds(3));
+    assertThat(composed).isEmpty();
+    listed("west", true);
+    statuses.enqueueWithAll(GROUP);
+    time.pass(Duration.ofSeconds(3));
+    assertThat(composed).containsExactly(START.plusSeconds(4));
+  }
+
+  @Test
+  void a_site_that_is_never_listed_holds_it_up_only_once() {
+    listed("east", false);
+    statuses.enqueue(GROUP);
+    time.pass(Duration.ofSeconds(20));
+    assertThat(composed).containsExactly(START.plusSeconds(10));
+    statuses.enqueue(GROUP);
+    time.pass(Duration.ofSeconds(1));
+    assertThat(composed).hasSize(2);
+  }
+
+  /** The group never gets a GroupOwnership in this test, so work on it never ends. */
+  @Test
+  void a_group_on_which_work_goes_on_gets_fewer_and_fewer_intermediate_statuses() throws Exception {
+    listed("east", true);
+    listed("west", true);
+    listed(FactKey.QUORUM, true);
+    for (int i = 0; i < 120; i++) {
+      group("{}");
+      statuses.enqueue(GROUP);
+      time.pass(Duration.ofMillis(110));
     }
+    assertThat(patched)
+        .extracting(at -> Duration.between(START, at).toSeconds())
+        .containsExactly(1L, 11L);
+  }
 
-    @Test
-    void a_site_that_is_never_listed_holds_it_up_only_once() {
-        listed("east", false);
-        statuses.enqueue(GROUP);
-        time.pass(Duration.ofSeconds(20));
-        assertThat(composed).containsExactly(START.plusSeconds(10));
-        statuses.enqueue(GROUP);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(composed).hasSize(2);
-    }
+  @Test
+  void a_status_that_was_written_here_is_not_composed_again() throws Exception {
+    listed("east", true);
+    listed("west", true);
+    group("{}");
+    statuses.enqueue(GROUP);
+    time.pass(Duration.ofSeconds(1));
+    assertThat(patched).hasSize(1);
+    int before = composed.size();
+    statuses.statusChanged(GROUP);
+    time.pass(Duration.ofSeconds(1));
+    assertThat(composed).hasSize(before);
+    group("{\"state\": \"by hand\"}");
+    statuses.statusChanged(GROUP);
+    time.pass(Duration.ofSeconds(1));
+    assertThat(composed).hasSizeGreaterThan(before);
+  }
 
-    /** The group never gets a GroupOwnership in this test, so work on it never ends. */
-    @Test
-    void a_group_on_which_work_goes_on_gets_fewer_and_fewer_intermediate_statuses()
-            throws Exception {
-        listed("east", true);
-        listed("west", true);
-        listed(FactKey.QUORUM, true);
-        for (int i = 0; i < 120; i++) {
-            group("{}");
-            statuses.enqueue(GROUP);
-            time.pass(Duration.ofMillis(110));
-        }
-        assertThat(patched)
-                .extracting(at -> Duration.between(START, at).toSeconds())
-                .containsExactly(1L, 11L);
-    }
+  @Test
+  void a_status_that_is_outdated_before_it_has_been_written_is_written_again() throws Exception {
+    listed("east", true);
+    listed("west", true);
+    group("{}");
+    statuses.enqueue(GROUP);
+    time.pass(Duration.ofSeconds(10));
+    machine(true);
+    whileWriting =
+        () -> {
+          machine(false);
+          statuses.enqueue(GROUP);
+          time.pass(Duration.ofSeconds(10));
+        };
+    statuses.enqueue(GROUP);
+    time.pass(Duration.ofSeconds(10));
+    statuses.statusChanged(GROUP);
+    time.pass(Duration.ofSeconds(10));
+    assertThat(patched).hasSize(3);
+    assertThat(status().at("/virtualMachines/0/state").asText()).isEqualTo("Missing");
+  }
 
-    @Test
-    void a_status_that_was_written_here_is_not_composed_again() throws Exception {
-        listed("east", true);
-        listed("west", true);
-        group("{}");
-        statuses.enqueue(GROUP);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(patched).hasSize(1);
-        int before = composed.size();
-        statuses.statusChanged(GROUP);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(composed).hasSize(before);
-        group("{\"state\": \"by hand\"}");
-        statuses.statusChanged(GROUP);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(composed).hasSizeGreaterThan(before);
-    }
+  private JsonNode status() {
+    return view.get(CustomResourceFact.class, "east", ResourceKind.PROTECTION_GROUP, "shop", "web")
+        .orElseThrow()
+        .status();
+  }
 
-    @Test
-    void a_status_that_is_outdated_before_it_has_been_written_is_written_again() throws Exception {
-        listed("east", true);
-        listed("west", true);
-        group("{}");
-        statuses.enqueue(GROUP);
-        time.pass(Duration.ofSeconds(10));
-        machine(true);
-        whileWriting =
-                () -> {
-                    machine(false);
-                    statuses.enqueue(GROUP);
-                    time.pass(Duration.ofSeconds(10));
-                };
-        statuses.enqueue(GROUP);
-        time.pass(Duration.ofSeconds(10));
-        statuses.statusChanged(GROUP);
-        time.pass(Duration.ofSeconds(10));
-        assertThat(patched).hasSize(3);
-        assertThat(status().at("/virtualMachines/0/state").asText()).isEqualTo("Missing");
-    }
+  private void machine(boolean exists) {
+    VirtualMachineFact vm =
+        new VirtualMachineFact(
+            new ObjectMeta("vm", String.valueOf(++version), 1, START, null, Map.of()),
+            null,
+            "Halted",
+            List.of(),
+            List.of(),
+            "Stopped",
+            null);
+    view.apply(
+        new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "vm"),
+        exists ? vm : null);
+  }
 
-    private JsonNode status() {
-        return view.get(
-                        CustomResourceFact.class,
-                        "east",
-                        ResourceKind.PROTECTION_GROUP,
-                        "shop",
-                        "web")
-                .orElseThrow()
-                .status();
-    }
+  private void group(String status) throws Exception {
+    view.apply(
+        new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
+        new CustomResourceFact(
+            new ObjectMeta("uid", String.valueOf(++version), 1, START, null, Map.of()),
+            List.of(),
+            new ObjectMapper().readTree("{\"virtualMachines\": [{\"name\": \"vm\"}]}"),
+            new ObjectMapper().readTree(status)));
+  }
 
-    private void machine(boolean exists) {
-        VirtualMachineFact vm =
-                new VirtualMachineFact(
-                        new ObjectMeta("vm", String.valueOf(++version), 1, START, null, Map.of()),
-                        null,
-                        "Halted",
-                        List.of(),
-                        List.of(),
-                        "Stopped",
-                        null);
-        view.apply(
-                new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "vm"),
-                exists ? vm : null);
-    }
+  /** Accepts each status. */
+  private Future<GenericKubernetesResource> accept(JsonPatch patch) {
+    patched.add(time.instant());
+    Runnable meanwhile = whileWriting;
+    whileWriting = () -> {};
+    meanwhile.run();
+    GenericKubernetesResource object = new GenericKubernetesResource();
+    object.setMetadata(
+        new ObjectMetaBuilder()
+            .withUid("uid")
+            .withName("web")
+            .withNamespace("shop")
+            .withResourceVersion(String.valueOf(++version))
+            .withGeneration(1L)
+            .withCreationTimestamp(START.toString())
+            .build());
+    object.setAdditionalProperty("spec", Map.of("virtualMachines", List.of(Map.of("name", "vm"))));
+    object.setAdditionalProperty(
+        "status", new ObjectMapper().convertValue(patch.toJson().at("/0/value"), Map.class));
+    return Future.succeededFuture(object);
+  }
 
-    private void group(String status) throws Exception {
-        view.apply(
-                new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
-                new CustomResourceFact(
-                        new ObjectMeta("uid", String.valueOf(++version), 1, START, null, Map.of()),
-                        List.of(),
-                        new ObjectMapper().readTree("{\"virtualMachines\": [{\"name\": \"vm\"}]}"),
-                        new ObjectMapper().readTree(status)));
-    }
+  private void listed(String site, boolean complete) {
+    view.apply(FactKey.reachability(site), new ReachabilityFact(true, complete, START, site, ""));
+  }
 
-    /** Accepts each status. */
-    private Future<GenericKubernetesResource> accept(JsonPatch patch) {
-        patched.add(time.instant());
-        Runnable meanwhile = whileWriting;
-        whileWriting = () -> {};
-        meanwhile.run();
-        GenericKubernetesResource object = new GenericKubernetesResource();
-        object.setMetadata(
-                new ObjectMetaBuilder()
-                        .withUid("uid")
-                        .withName("web")
-                        .withNamespace("shop")
-                        .withResourceVersion(String.valueOf(++version))
-                        .withGeneration(1L)
-                        .withCreationTimestamp(START.toString())
-                        .build());
-        object.setAdditionalProperty(
-                "spec", Map.of("virtualMachines", List.of(Map.of("name", "vm"))));
-        object.setAdditionalProperty(
-                "status",
-                new ObjectMapper().convertValue(patch.toJson().at("/0/value"), Map.class));
-        return Future.succeededFuture(object);
-    }
+  private GroupStatuses statuses() {
+    ProtectionZoneSpec zone =
+        new ProtectionZoneSpec(
+            new ProtectionZoneSpec.Site("east", null, null),
+            new ProtectionZoneSpec.Site("west", null, null),
+            "linstor",
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null);
+    Tenant tenant = new Tenant("prod", "dr-prod", zone);
+    KubernetesApi cluster =
+        answering(
+            KubernetesApi.class,
+            (method, arguments) -> {
+              if (method.equals("patchStatus")) {
+                return accept((JsonPatch) arguments[3]);
+              }
+              throw new UnsupportedOperationException(method);
+            });
+    EventWriter writer = answering(EventWriter.class, (_, _) -> null);
+    Ports ports = new Ports(tenant, "us", cluster, cluster, cluster, writer, time);
+    Decisions core = new Decisions.Core();
+    Decisions counted =
+        answering(
+            Decisions.class,
+            (_, arguments) -> {
+              composed.add(time.instant());
+              return core.group((GroupObservation) arguments[0]);
+            });
+    return new GroupStatuses(
+        new TenantRuntime(ports, time, new Random(1)),
+        new GroupViews(view, tenant, _ -> Optional.empty(), _ -> SyncResult.NONE),
+        new GroupEffects(
+            ports,
+            view,
+            new OwnershipStore(cluster, "dr-prod", view),
+            new FenceWrites(ports, view),
+            new GroupObjects(ports, view)),
+        new RecentDecisions(counted));
+  }
 
-    private void listed(String site, boolean complete) {
-        view.apply(
-                FactKey.reachability(site), new ReachabilityFact(true, complete, START, site, ""));
-    }
-
-    private GroupStatuses statuses() {
-        ProtectionZoneSpec zone =
-                new ProtectionZoneSpec(
-                        new ProtectionZoneSpec.Site("east", null, null),
-                        new ProtectionZoneSpec.Site("west", null, null),
-                        "linstor",
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null);
-        Tenant tenant = new Tenant("prod", "dr-prod", zone);
-        KubernetesApi cluster =
-                answering(
-                        KubernetesApi.class,
-                        (method, arguments) -> {
-                            if (method.equals("patchStatus")) {
-                                return accept((JsonPatch) arguments[3]);
-                            }
-                            throw new UnsupportedOperationException(method);
-                        });
-        EventWriter writer = answering(EventWriter.class, (_, _) -> null);
-        Ports ports = new Ports(tenant, "us", cluster, cluster, cluster, writer, time);
-        Decisions core = new Decisions.Core();
-        Decisions counted =
-                answering(
-                        Decisions.class,
-                        (_, arguments) -> {
-                            composed.add(time.instant());
-                            return core.group((GroupObservation) arguments[0]);
-                        });
-        return new GroupStatuses(
-                new TenantRuntime(ports, time, new Random(1)),
-                new GroupViews(view, tenant, _ -> Optional.empty(), _ -> SyncResult.NONE),
-                new GroupEffects(
-                        ports,
-                        view,
-                        new OwnershipStore(cluster, "dr-prod", view),
-                        new FenceWrites(ports, view),
-                        new GroupObjects(ports, view)),
-                new RecentDecisions(counted));
-    }
-
-    private static <T> T answering(
-            Class<T> type, BiFunction<String, Object[], @Nullable Object> handler) {
-        return type.cast(
-                Proxy.newProxyInstance(
-                        type.getClassLoader(),
-                        new Class<?>[] {type},
-                        (_, method, arguments) -> handler.apply(method.getName(), arguments)));
-    }
+  private static <T> T answering(
+      Class<T> type, BiFunction<String, Object[], @Nullable Object> handler) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> handler.apply(method.getName(), arguments)));
+  }
 }

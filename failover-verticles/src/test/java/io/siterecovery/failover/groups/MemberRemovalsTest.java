@@ -40,141 +40,133 @@ import org.junit.jupiter.api.Test;
 
 class MemberRemovalsTest {
 
-    private static final GroupId GROUP = new GroupId("shop", "web");
-    private static final Ownership HELD = Ownership.unclaimed().ownedBy(new ClusterId("east"));
+  private static final GroupId GROUP = new GroupId("shop", "web");
+  private static final Ownership HELD = Ownership.unclaimed().ownedBy(new ClusterId("east"));
 
-    private final List<Change> changes = new ArrayList<>();
-    private final TenantView view = new TenantView(changes::add);
-    private final ManualTime time = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
-    private final List<String> patched = new ArrayList<>();
-    private final DeploymentServices services =
-            SampleServices.of(
-                    view,
-                    SampleServices.answering(KubernetesApi.class, this::answer),
-                    new Decisions.Core(),
-                    time);
+  private final List<Change> changes = new ArrayList<>();
+  private final TenantView view = new TenantView(changes::add);
+  private final ManualTime time = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
+  private final List<String> patched = new ArrayList<>();
+  private final DeploymentServices services =
+      SampleServices.of(
+          view,
+          SampleServices.answering(KubernetesApi.class, this::answer),
+          new Decisions.Core(),
+          time);
 
-    MemberRemovalsTest() throws Exception {
-        for (String site : List.of("east", "west", FactKey.QUORUM)) {
-            view.apply(
-                    FactKey.reachability(site),
-                    new ReachabilityFact(true, true, Instant.EPOCH, site, ""));
-        }
-        resource(
-                new FactKey(
-                        FactKey.QUORUM,
-                        ResourceKind.GROUP_OWNERSHIP.qualified(),
-                        "dr-prod",
-                        GROUP.ownershipName()),
-                ResourceJson.write(Ownerships.write(GROUP, HELD)).toString());
-        resource(
-                new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
-                "{\"virtualMachines\": [{\"name\": \"other\"}]}");
+  MemberRemovalsTest() throws Exception {
+    for (String site : List.of("east", "west", FactKey.QUORUM)) {
+      view.apply(
+          FactKey.reachability(site), new ReachabilityFact(true, true, Instant.EPOCH, site, ""));
     }
+    resource(
+        new FactKey(
+            FactKey.QUORUM,
+            ResourceKind.GROUP_OWNERSHIP.qualified(),
+            "dr-prod",
+            GROUP.ownershipName()),
+        ResourceJson.write(Ownerships.write(GROUP, HELD)).toString());
+    resource(
+        new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
+        "{\"virtualMachines\": [{\"name\": \"other\"}]}");
+  }
 
-    @Test
-    void a_vm_without_a_copy_stays_fenced_until_the_running_sync_has_ended() {
-        view.apply(
-                new FactKey("west", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
-                new FenceFact(
-                        new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
-                        Map.of("old", HELD.fencingToken("prod", GROUP).toString())));
-        AtomicBoolean syncing = new AtomicBoolean(true);
-        new MemberRemovals(services, _ -> syncing.get()).enqueue(GROUP);
-        time.pass(Duration.ofSeconds(5));
-        assertThat(patched).isEmpty();
+  @Test
+  void a_vm_without_a_copy_stays_fenced_until_the_running_sync_has_ended() {
+    view.apply(
+        new FactKey("west", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
+        new FenceFact(
+            new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
+            Map.of("old", HELD.fencingToken("prod", GROUP).toString())));
+    AtomicBoolean syncing = new AtomicBoolean(true);
+    new MemberRemovals(services, _ -> syncing.get()).enqueue(GROUP);
+    time.pass(Duration.ofSeconds(5));
+    assertThat(patched).isEmpty();
 
-        syncing.set(false);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(patched).contains(ApiGroups.FENCE);
-    }
+    syncing.set(false);
+    time.pass(Duration.ofSeconds(1));
+    assertThat(patched).contains(ApiGroups.FENCE);
+  }
 
-    /**
-     * Its definition does not name the VM any more, so no fact about that VM concerns the group.
-     */
-    @Test
-    void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() {
-        machine("east", Map.of(), null);
-        machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
-        MemberRemovals departures = new MemberRemovals(services, _ -> false);
-        departures.enqueue(GROUP);
-        time.pass(Duration.ofMinutes(1));
-        assertThat(patched).as("the copy is still being deleted").isEmpty();
+  /** Its definition does not name the VM any more, so no fact about that VM concerns the group. */
+  @Test
+  void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() {
+    machine("east", Map.of(), null);
+    machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
+    MemberRemovals departures = new MemberRemovals(services, _ -> false);
+    departures.enqueue(GROUP);
+    time.pass(Duration.ofMinutes(1));
+    assertThat(patched).as("the copy is still being deleted").isEmpty();
 
-        changes.clear();
-        view.apply(vm("west"), null);
-        changes.forEach(services.views()::changed);
-        departures.changed(
-                new ChangeBatch(false, changes, services.views().affected(changes), List.of()));
-        time.pass(Duration.ofMillis(1));
-        assertThat(patched).containsExactly("old");
-    }
+    changes.clear();
+    view.apply(vm("west"), null);
+    changes.forEach(services.views()::changed);
+    departures.changed(
+        new ChangeBatch(false, changes, services.views().affected(changes), List.of()));
+    time.pass(Duration.ofMillis(1));
+    assertThat(patched).containsExactly("old");
+  }
 
-    private static FactKey vm(String site) {
-        return new FactKey(site, ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "old");
-    }
+  private static FactKey vm(String site) {
+    return new FactKey(site, ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "old");
+  }
 
-    private void machine(
-            String site, Map<String, String> newAnnotations, @Nullable Instant deleted) {
-        Map<String, String> annotations = new HashMap<>(newAnnotations);
-        annotations.put(ApiGroups.CLAIM, HELD.fencingToken("prod", GROUP).toString());
-        view.apply(
-                vm(site),
-                new VirtualMachineFact(
-                        new ObjectMeta(site + "-uid", "1", 1, Instant.EPOCH, deleted, annotations),
-                        null,
-                        "Halted",
-                        List.of(),
-                        List.of(),
-                        "Stopped",
-                        null));
-    }
+  private void machine(String site, Map<String, String> newAnnotations, @Nullable Instant deleted) {
+    Map<String, String> annotations = new HashMap<>(newAnnotations);
+    annotations.put(ApiGroups.CLAIM, HELD.fencingToken("prod", GROUP).toString());
+    view.apply(
+        vm(site),
+        new VirtualMachineFact(
+            new ObjectMeta(site + "-uid", "1", 1, Instant.EPOCH, deleted, annotations),
+            null,
+            "Halted",
+            List.of(),
+            List.of(),
+            "Stopped",
+            null));
+  }
 
-    private void resource(FactKey key, String spec) throws Exception {
-        view.apply(
-                key,
-                new CustomResourceFact(
-                        new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
-                        List.of(),
-                        new ObjectMapper().readTree(spec),
-                        new ObjectMapper().readTree("{}")));
-    }
+  private void resource(FactKey key, String spec) throws Exception {
+    view.apply(
+        key,
+        new CustomResourceFact(
+            new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
+            List.of(),
+            new ObjectMapper().readTree(spec),
+            new ObjectMapper().readTree("{}")));
+  }
 
-    /** A cluster that stores the ownership and accepts changes of VMs. */
-    private @Nullable Object answer(String method, Object[] arguments) {
-        return switch (method) {
-            case "name" -> "east";
-            case String m
-                    when m.equals("get") && arguments[0].equals(ResourceKind.VIRTUAL_MACHINE) ->
-                    Future.succeededFuture(Optional.empty());
-            case "get" ->
-                    Future.succeededFuture(
-                            Optional.of(
-                                    object(
-                                            new ObjectMapper()
-                                                    .convertValue(
-                                                            Ownerships.write(GROUP, HELD),
-                                                            Map.class))));
-            case "mergePatch", "patch" -> {
-                patched.add((String) arguments[2]);
-                yield Future.succeededFuture(object(Map.of("runStrategy", "Halted")));
-            }
-            default -> throw new UnsupportedOperationException(method);
-        };
-    }
+  /** A cluster that stores the ownership and accepts changes of VMs. */
+  private @Nullable Object answer(String method, Object[] arguments) {
+    return switch (method) {
+      case "name" -> "east";
+      case String m when m.equals("get") && arguments[0].equals(ResourceKind.VIRTUAL_MACHINE) ->
+          Future.succeededFuture(Optional.empty());
+      case "get" ->
+          Future.succeededFuture(
+              Optional.of(
+                  object(
+                      new ObjectMapper().convertValue(Ownerships.write(GROUP, HELD), Map.class))));
+      case "mergePatch", "patch" -> {
+        patched.add((String) arguments[2]);
+        yield Future.succeededFuture(object(Map.of("runStrategy", "Halted")));
+      }
+      default -> throw new UnsupportedOperationException(method);
+    };
+  }
 
-    private static GenericKubernetesResource object(Map<?, ?> spec) {
-        GenericKubernetesResource object = new GenericKubernetesResource();
-        object.setMetadata(
-                new ObjectMetaBuilder()
-                        .withUid("uid")
-                        .withName("old")
-                        .withNamespace("shop")
-                        .withResourceVersion("1")
-                        .withGeneration(1L)
-                        .withCreationTimestamp(Instant.EPOCH.toString())
-                        .build());
-        object.setAdditionalProperty("spec", spec);
-        return object;
-    }
+  private static GenericKubernetesResource object(Map<?, ?> spec) {
+    GenericKubernetesResource object = new GenericKubernetesResource();
+    object.setMetadata(
+        new ObjectMetaBuilder()
+            .withUid("uid")
+            .withName("old")
+            .withNamespace("shop")
+            .withResourceVersion("1")
+            .withGeneration(1L)
+            .withCreationTimestamp(Instant.EPOCH.toString())
+            .build());
+    object.setAdditionalProperty("spec", spec);
+    return object;
+  }
 }

@@ -23,44 +23,43 @@ import org.junit.jupiter.api.Test;
 
 class ProtectionObserverTest {
 
-    private final TenantView view = new TenantView(_ -> {});
+  private final TenantView view = new TenantView(_ -> {});
 
-    /** Other requests wait while the VM of this one is starting. */
-    @Test
-    void a_vm_that_has_run_once_and_ended_is_not_starting() {
-        assertThat(isStarting("Always", "Starting")).isTrue();
-        assertThat(isStarting("Once", "Starting")).isTrue();
-        assertThat(isStarting("Once", "Stopped")).isFalse();
-        assertThat(isStarting("RerunOnFailure", "Stopped")).isFalse();
-        assertThat(isStarting("Halted", "Stopped")).isFalse();
-    }
+  /** Other requests wait while the VM of this one is starting. */
+  @Test
+  void a_vm_that_has_run_once_and_ended_is_not_starting() {
+    assertThat(isStarting("Always", "Starting")).isTrue();
+    assertThat(isStarting("Once", "Starting")).isTrue();
+    assertThat(isStarting("Once", "Stopped")).isFalse();
+    assertThat(isStarting("RerunOnFailure", "Stopped")).isFalse();
+    assertThat(isStarting("Halted", "Stopped")).isFalse();
+  }
 
-    private boolean isStarting(String strategy, String shown) {
-        view.apply(
-                new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "db"), null);
-        view.apply(
-                new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "db"),
-                new VirtualMachineFact(meta(), null, strategy, List.of(), List.of(), shown, null));
-        DeploymentServices services =
-                SampleServices.of(
-                        view,
-                        SampleServices.answering(KubernetesApi.class, (_, _) -> null),
-                        new Decisions.Core(),
-                        new ManualTime(Instant.EPOCH));
-        return new ProtectionObserver(services.ports(), view, services.views())
-                .isStarting(
-                        new ObservedRequest(
-                                "order",
-                                new CustomResourceFact(
-                                        meta(),
-                                        List.of(),
-                                        JsonNodeFactory.instance.objectNode(),
-                                        JsonNodeFactory.instance.objectNode()),
-                                new ProtectionRequestSpec("db", "shop", "east"),
-                                ProtectionRequestStatus.NONE));
-    }
+  private boolean isStarting(String strategy, String shown) {
+    view.apply(new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "db"), null);
+    view.apply(
+        new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "db"),
+        new VirtualMachineFact(meta(), null, strategy, List.of(), List.of(), shown, null));
+    DeploymentServices services =
+        SampleServices.of(
+            view,
+            SampleServices.answering(KubernetesApi.class, (_, _) -> null),
+            new Decisions.Core(),
+            new ManualTime(Instant.EPOCH));
+    return new ProtectionObserver(services.ports(), view, services.views())
+        .isStarting(
+            new ObservedRequest(
+                "order",
+                new CustomResourceFact(
+                    meta(),
+                    List.of(),
+                    JsonNodeFactory.instance.objectNode(),
+                    JsonNodeFactory.instance.objectNode()),
+                new ProtectionRequestSpec("db", "shop", "east"),
+                ProtectionRequestStatus.NONE));
+  }
 
-    private static ObjectMeta meta() {
-        return new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of());
-    }
+  private static ObjectMeta meta() {
+    return new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of());
+  }
 }

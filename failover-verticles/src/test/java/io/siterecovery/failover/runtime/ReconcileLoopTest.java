@@ -22,96 +22,96 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class ReconcileLoopTest {
 
-    @Test
-    void enqueues_during_a_reconcile_cause_one_more_reconcile(Vertx vertx, VertxTestContext test) {
-        AtomicInteger reconciles = new AtomicInteger();
-        Promise<Void> held = Promise.promise();
-        onLane(
-                vertx,
-                test,
-                () -> {
-                    if (reconciles.incrementAndGet() == 1) {
-                        Future.await(held.future());
-                    }
-                    return Optional.empty();
-                },
-                loop -> {
-                    loop.enqueue();
-                    vertx.setTimer(
-                            20,
-                            _ -> {
-                                loop.enqueue();
-                                loop.enqueue();
-                                loop.enqueue();
-                                held.complete();
-                                vertx.setTimer(
-                                        100,
-                                        _ ->
-                                                test.verify(
-                                                        () -> {
-                                                            assertThat(reconciles).hasValue(2);
-                                                            test.completeNow();
-                                                        }));
-                            });
-                });
-    }
+  @Test
+  void enqueues_during_a_reconcile_cause_one_more_reconcile(Vertx vertx, VertxTestContext test) {
+    AtomicInteger reconciles = new AtomicInteger();
+    Promise<Void> held = Promise.promise();
+    onLane(
+        vertx,
+        test,
+        () -> {
+          if (reconciles.incrementAndGet() == 1) {
+            Future.await(held.future());
+          }
+          return Optional.empty();
+        },
+        loop -> {
+          loop.enqueue();
+          vertx.setTimer(
+              20,
+              _ -> {
+                loop.enqueue();
+                loop.enqueue();
+                loop.enqueue();
+                held.complete();
+                vertx.setTimer(
+                    100,
+                    _ ->
+                        test.verify(
+                            () -> {
+                              assertThat(reconciles).hasValue(2);
+                              test.completeNow();
+                            }));
+              });
+        });
+  }
 
-    @Test
-    void a_failed_reconciliation_is_repeated(Vertx vertx, VertxTestContext test) {
-        AtomicInteger reconciles = new AtomicInteger();
-        onLane(
-                vertx,
-                test,
-                () -> {
-                    if (reconciles.incrementAndGet() < 4) {
-                        throw new IllegalStateException("not yet");
-                    }
-                    test.completeNow();
-                    return Optional.empty();
-                },
-                ReconcileLoop::enqueue);
-    }
+  @Test
+  void a_failed_reconciliation_is_repeated(Vertx vertx, VertxTestContext test) {
+    AtomicInteger reconciles = new AtomicInteger();
+    onLane(
+        vertx,
+        test,
+        () -> {
+          if (reconciles.incrementAndGet() < 4) {
+            throw new IllegalStateException("not yet");
+          }
+          test.completeNow();
+          return Optional.empty();
+        },
+        ReconcileLoop::enqueue);
+  }
 
-    @Test
-    void requeues_at_the_requested_time(Vertx vertx, VertxTestContext test) {
-        AtomicInteger reconciles = new AtomicInteger();
-        onLane(
-                vertx,
-                test,
-                () -> {
-                    if (reconciles.incrementAndGet() == 2) {
-                        test.completeNow();
-                        return Optional.empty();
-                    }
-                    return Optional.of(Instant.now().plusMillis(30));
-                },
-                ReconcileLoop::enqueue);
-    }
+  @Test
+  void requeues_at_the_requested_time(Vertx vertx, VertxTestContext test) {
+    AtomicInteger reconciles = new AtomicInteger();
+    onLane(
+        vertx,
+        test,
+        () -> {
+          if (reconciles.incrementAndGet() == 2) {
+            test.completeNow();
+            return Optional.empty();
+          }
+          return Optional.of(Instant.now().plusMillis(30));
+        },
+        ReconcileLoop::enqueue);
+  }
 
-    private interface Start {
-        void with(ReconcileLoop loop);
-    }
+  private interface Start {
+    void with(ReconcileLoop loop);
+  }
 
-    private static void onLane(
-            Vertx vertx, VertxTestContext test, ReconcileLoop.Step step, Start start) {
-        VerticleBase verticle =
-                new VerticleBase() {
-                    @Override
-                    public Future<?> start() {
-                        start.with(
-                                new ReconcileLoop(
-                                        new VertxTenantExecutor(vertx, context),
-                                        Clock.systemUTC(),
-                                        RandomGenerator.getDefault(),
-                                        new ReconcileErrors("prod", Counters.NONE),
-                                        "test",
-                                        step));
-                        return Future.succeededFuture();
-                    }
-                };
-        vertx.deployVerticle(
-                        verticle,
-                        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
-                .onFailure(test::failNow);
-    }
+  private static void onLane(
+      Vertx vertx, VertxTestContext test, ReconcileLoop.Step step, Start start) {
+    VerticleBase verticle =
+        new VerticleBase() {
+          @Override
+          public Future<?> start() {
+            start.with(
+                new ReconcileLoop(
+                    new VertxTenantExecutor(vertx, context),
+                    Clock.systemUTC(),
+                    RandomGenerator.getDefault(),
+                    new ReconcileErrors("prod", Counters.NONE),
+                    "test",
+                    step));
+            return Future.succeededFuture();
+          }
+        };
+    vertx
+        .deployVerticle(
+            verticle, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+        .onFailure(test::failNow);
+  }
 }

@@ -24,74 +24,64 @@ import org.junit.jupiter.api.Test;
 /** Finds the groups of a VM while groups are created, changed and deleted. */
 class GroupMembershipTest {
 
-    private static final GroupId WEB = new GroupId("shop", "web");
-    private static final GroupId MAIL = new GroupId("shop", "mail");
+  private static final GroupId WEB = new GroupId("shop", "web");
+  private static final GroupId MAIL = new GroupId("shop", "mail");
 
-    private final List<Change> changes = new ArrayList<>();
-    private final TenantView view = new TenantView(changes::add);
-    private final GroupViews views = views();
-    private int version;
+  private final List<Change> changes = new ArrayList<>();
+  private final TenantView view = new TenantView(changes::add);
+  private final GroupViews views = views();
+  private int version;
 
-    @Test
-    void a_group_that_is_rewritten_has_other_members_and_no_other_group_has() throws Exception {
-        write(WEB, "a", "shared");
-        write(MAIL, "b", "shared");
-        assertThat(with("a", "b")).containsExactlyInAnyOrder(WEB, MAIL);
-        write(WEB, "c");
-        assertThat(with("a")).isEmpty();
-        assertThat(with("c")).containsExactly(WEB);
-        assertThat(with("shared")).containsExactly(MAIL);
-        assertThat(with("b")).containsExactly(MAIL);
+  @Test
+  void a_group_that_is_rewritten_has_other_members_and_no_other_group_has() throws Exception {
+    write(WEB, "a", "shared");
+    write(MAIL, "b", "shared");
+    assertThat(with("a", "b")).containsExactlyInAnyOrder(WEB, MAIL);
+    write(WEB, "c");
+    assertThat(with("a")).isEmpty();
+    assertThat(with("c")).containsExactly(WEB);
+    assertThat(with("shared")).containsExactly(MAIL);
+    assertThat(with("b")).containsExactly(MAIL);
+  }
+
+  @Test
+  void a_group_that_is_gone_has_none_until_it_is_made_again() throws Exception {
+    write(WEB, "a");
+    assertThat(with("a")).containsExactly(WEB);
+    view.apply(key(WEB), null);
+    assertThat(with("a")).isEmpty();
+    write(WEB, "a");
+    assertThat(with("a")).containsExactly(WEB);
+  }
+
+  private List<GroupId> with(String... vms) {
+    changes.forEach(views::changed);
+    changes.clear();
+    return views.affected(List.of(new Change.Machines("shop", Set.of(vms))));
+  }
+
+  private void write(GroupId group, String... vms) throws JsonProcessingException {
+    StringBuilder members = new StringBuilder();
+    for (String vm : vms) {
+      members.append(members.isEmpty() ? "" : ", ").append("{\"name\": \"%s\"}".formatted(vm));
     }
+    view.apply(
+        key(group),
+        new CustomResourceFact(
+            new ObjectMeta(
+                group.name(), String.valueOf(++version), 1, Instant.EPOCH, null, Map.of()),
+            List.of(),
+            new ObjectMapper().readTree("{\"virtualMachines\": [%s]}".formatted(members)),
+            new ObjectMapper().readTree("{}")));
+  }
 
-    @Test
-    void a_group_that_is_gone_has_none_until_it_is_made_again() throws Exception {
-        write(WEB, "a");
-        assertThat(with("a")).containsExactly(WEB);
-        view.apply(key(WEB), null);
-        assertThat(with("a")).isEmpty();
-        write(WEB, "a");
-        assertThat(with("a")).containsExactly(WEB);
-    }
+  private static FactKey key(GroupId group) {
+    return new FactKey(
+        "east", ResourceKind.PROTECTION_GROUP.qualified(), group.namespace(), group.name());
+  }
 
-    private List<GroupId> with(String... vms) {
-        changes.forEach(views::changed);
-        changes.clear();
-        return views.affected(List.of(new Change.Machines("shop", Set.of(vms))));
-    }
-
-    private void write(GroupId group, String... vms) throws JsonProcessingException {
-        StringBuilder members = new StringBuilder();
-        for (String vm : vms) {
-            members.append(members.isEmpty() ? "" : ", ")
-                    .append("{\"name\": \"%s\"}".formatted(vm));
-        }
-        view.apply(
-                key(group),
-                new CustomResourceFact(
-                        new ObjectMeta(
-                                group.name(),
-                                String.valueOf(++version),
-                                1,
-                                Instant.EPOCH,
-                                null,
-                                Map.of()),
-                        List.of(),
-                        new ObjectMapper()
-                                .readTree("{\"virtualMachines\": [%s]}".formatted(members)),
-                        new ObjectMapper().readTree("{}")));
-    }
-
-    private static FactKey key(GroupId group) {
-        return new FactKey(
-                "east", ResourceKind.PROTECTION_GROUP.qualified(), group.namespace(), group.name());
-    }
-
-    private GroupViews views() {
-        return new GroupViews(
-                view,
-                SampleTenant.between("east", "west"),
-                _ -> Optional.empty(),
-                _ -> SyncResult.NONE);
-    }
+  private GroupViews views() {
+    return new GroupViews(
+        view, SampleTenant.between("east", "west"), _ -> Optional.empty(), _ -> SyncResult.NONE);
+  }
 }

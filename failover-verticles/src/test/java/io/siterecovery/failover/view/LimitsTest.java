@@ -36,173 +36,169 @@ import org.junit.jupiter.api.Test;
 /** A deployment with a limit of two groups and three VMs. */
 class LimitsTest {
 
-    private static final GroupId WEB = new GroupId("shop", "web");
-    private static final GroupId DB = new GroupId("shop", "db");
-    private static final GroupId MAIL = new GroupId("shop", "mail");
-    private static final Ownership HELD = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
+  private static final GroupId WEB = new GroupId("shop", "web");
+  private static final GroupId DB = new GroupId("shop", "db");
+  private static final GroupId MAIL = new GroupId("shop", "mail");
+  private static final Ownership HELD = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
 
-    private final TenantView view = new TenantView(_ -> {});
-    private final GroupViews views =
-            new GroupViews(view, tenant(), _ -> Optional.empty(), _ -> SyncResult.NONE);
+  private final TenantView view = new TenantView(_ -> {});
+  private final GroupViews views =
+      new GroupViews(view, tenant(), _ -> Optional.empty(), _ -> SyncResult.NONE);
 
-    @Test
-    void a_group_that_is_held_gains_vms_only_while_there_is_room() {
-        holds(WEB, "a");
-        holds(DB, "d");
-        stands("b", "c");
-        defines(WEB, "a", "b", "c");
-        GroupObservation observed = observed(WEB);
-        assertThat(members(observed)).containsExactly("a", "b");
-        assertThat(observed.definition().orElseThrow().spec().virtualMachines())
-                .as("nobody waits for one that is none")
-                .extracting(ProtectionGroupSpec.Member::name)
-                .containsExactly("a", "b");
-        assertThat(observed.definition().orElseThrow().spec().virtualMachines())
-                .extracting(ProtectionGroupSpec.Member::startTimeoutSeconds)
-                .containsOnly(600);
-        assertThat(observed.restrictions().refusesMembers())
-                .contains("VM limit reached (2 protected, limit 3); not protected: VM c");
-        assertThat(observed.restrictions().refusesFailovers()).isEmpty();
+  @Test
+  void a_group_that_is_held_gains_vms_only_while_there_is_room() {
+    holds(WEB, "a");
+    holds(DB, "d");
+    stands("b", "c");
+    defines(WEB, "a", "b", "c");
+    GroupObservation observed = observed(WEB);
+    assertThat(members(observed)).containsExactly("a", "b");
+    assertThat(observed.definition().orElseThrow().spec().virtualMachines())
+        .as("nobody waits for one that is none")
+        .extracting(ProtectionGroupSpec.Member::name)
+        .containsExactly("a", "b");
+    assertThat(observed.definition().orElseThrow().spec().virtualMachines())
+        .extracting(ProtectionGroupSpec.Member::startTimeoutSeconds)
+        .containsOnly(600);
+    assertThat(observed.restrictions().refusesMembers())
+        .contains("VM limit reached (2 protected, limit 3); not protected: VM c");
+    assertThat(observed.restrictions().refusesFailovers()).isEmpty();
+  }
+
+  @Test
+  void protected_groups_stay_protected_above_a_lowered_limit() {
+    holds(WEB, "a", "b", "c", "d");
+    claimed(TARGET, WEB, "a");
+    stands("a");
+    assertThat(members(observed(WEB))).containsExactly("a", "b", "c", "d");
+    assertThat(observed(WEB).restrictions().refusesMembers()).isEmpty();
+  }
+
+  @Test
+  void a_group_that_is_given_all_other_vms_keeps_one() {
+    holds(DB, "d", "e", "f");
+    stands("a", "b");
+    owns(WEB, HELD);
+    defines(WEB, "a", "b");
+    assertThat(members(observed(WEB))).containsExactly("a");
+  }
+
+  @Test
+  void a_new_group_is_counted_before_it_has_an_active_site() {
+    holds(WEB, "a", "b");
+    stands("x", "y");
+    owns(MAIL, Ownership.unclaimed());
+    defines(MAIL, "x", "y");
+    assertThat(observed(MAIL).restrictions().refusesProtection())
+        .contains("the deployment is limited to 3 VMs and already protects 2; this group has 2");
+    defines(MAIL, "x");
+    assertThat(observed(MAIL).restrictions().refusesProtection()).isEmpty();
+    holds(DB, "d");
+    assertThat(observed(MAIL).restrictions().refusesProtection())
+        .contains("the deployment is limited to 2 groups and already has 2");
+  }
+
+  private GroupObservation observed(GroupId group) {
+    return views.observe(group, "us", NOW);
+  }
+
+  private static List<String> members(GroupObservation observed) {
+    return observed.site(SOURCE).orElseThrow().members().stream().map(Member::name).toList();
+  }
+
+  private void holds(GroupId group, String... vms) {
+    owns(group, HELD);
+    defines(group, vms);
+    claimed(SOURCE, group, vms);
+  }
+
+  private void owns(GroupId group, Ownership ownership) {
+    put(
+        FactKey.QUORUM,
+        ResourceKind.GROUP_OWNERSHIP,
+        "dr-prod",
+        group.ownershipName(),
+        new CustomResourceFact(
+            meta(Map.of()),
+            List.of(),
+            ResourceJson.write(Ownerships.write(group, ownership)),
+            nothing()));
+  }
+
+  private void defines(GroupId group, String... vms) {
+    List<ProtectionGroupSpec.Member> members =
+        Stream.of(vms)
+            .map(vm -> new ProtectionGroupSpec.Member(vm, null, null, null, null, 600))
+            .toList();
+    put(
+        SOURCE.name(),
+        ResourceKind.PROTECTION_GROUP,
+        group.namespace(),
+        group.name(),
+        new CustomResourceFact(
+            meta(Map.of()),
+            List.of(),
+            ResourceJson.write(new ProtectionGroupSpec(members, null, null, null, null, null)),
+            nothing()));
+  }
+
+  private void claimed(ClusterId site, GroupId group, String... vms) {
+    String claim = HELD.fencingToken("prod", group).toString();
+    for (String vm : vms) {
+      machine(site, vm, Map.of(ApiGroups.CLAIM, claim));
     }
+  }
 
-    @Test
-    void protected_groups_stay_protected_above_a_lowered_limit() {
-        holds(WEB, "a", "b", "c", "d");
-        claimed(TARGET, WEB, "a");
-        stands("a");
-        assertThat(members(observed(WEB))).containsExactly("a", "b", "c", "d");
-        assertThat(observed(WEB).restrictions().refusesMembers()).isEmpty();
+  private void stands(String... vms) {
+    for (String vm : vms) {
+      machine(SOURCE, vm, Map.of());
     }
+  }
 
-    @Test
-    void a_group_that_is_given_all_other_vms_keeps_one() {
-        holds(DB, "d", "e", "f");
-        stands("a", "b");
-        owns(WEB, HELD);
-        defines(WEB, "a", "b");
-        assertThat(members(observed(WEB))).containsExactly("a");
-    }
+  private void machine(ClusterId site, String name, Map<String, String> annotations) {
+    put(
+        site.name(),
+        ResourceKind.VIRTUAL_MACHINE,
+        "shop",
+        name,
+        new VirtualMachineFact(meta(annotations), true, null, List.of(), List.of(), null, null));
+  }
 
-    @Test
-    void a_new_group_is_counted_before_it_has_an_active_site() {
-        holds(WEB, "a", "b");
-        stands("x", "y");
-        owns(MAIL, Ownership.unclaimed());
-        defines(MAIL, "x", "y");
-        assertThat(observed(MAIL).restrictions().refusesProtection())
-                .contains(
-                        "the deployment is limited to 3 VMs and already protects 2; this group has 2");
-        defines(MAIL, "x");
-        assertThat(observed(MAIL).restrictions().refusesProtection()).isEmpty();
-        holds(DB, "d");
-        assertThat(observed(MAIL).restrictions().refusesProtection())
-                .contains("the deployment is limited to 2 groups and already has 2");
-    }
+  private int version;
 
-    private GroupObservation observed(GroupId group) {
-        return views.observe(group, "us", NOW);
-    }
+  private ObjectMeta meta(Map<String, String> annotations) {
+    return new ObjectMeta("u", String.valueOf(++version), 1, Instant.EPOCH, null, annotations);
+  }
 
-    private static List<String> members(GroupObservation observed) {
-        return observed.site(SOURCE).orElseThrow().members().stream().map(Member::name).toList();
-    }
+  private static JsonNode nothing() {
+    return ResourceJson.mapper().createObjectNode();
+  }
 
-    private void holds(GroupId group, String... vms) {
-        owns(group, HELD);
-        defines(group, vms);
-        claimed(SOURCE, group, vms);
-    }
+  private void put(
+      String cluster, ResourceKind kind, String namespace, String name, ClusterFact fact) {
+    view.apply(new FactKey(cluster, kind.qualified(), namespace, name), fact);
+  }
 
-    private void owns(GroupId group, Ownership ownership) {
-        put(
-                FactKey.QUORUM,
-                ResourceKind.GROUP_OWNERSHIP,
-                "dr-prod",
-                group.ownershipName(),
-                new CustomResourceFact(
-                        meta(Map.of()),
-                        List.of(),
-                        ResourceJson.write(Ownerships.write(group, ownership)),
-                        nothing()));
-    }
+  private static Tenant tenant() {
+    return new Tenant(
+        "prod",
+        "dr-prod",
+        ResourceJson.read(
+            "spec",
+            ResourceJson.mapper()
+                .createObjectNode()
+                .<com.fasterxml.jackson.databind.node.ObjectNode>set("primary", site(SOURCE))
+                .set("dr", site(TARGET)),
+            ProtectionZoneSpec.class),
+        new Granted(
+            List.of(),
+            OptionalInt.of(2),
+            OptionalInt.of(3),
+            OptionalInt.empty(),
+            OptionalInt.empty()));
+  }
 
-    private void defines(GroupId group, String... vms) {
-        List<ProtectionGroupSpec.Member> members =
-                Stream.of(vms)
-                        .map(vm -> new ProtectionGroupSpec.Member(vm, null, null, null, null, 600))
-                        .toList();
-        put(
-                SOURCE.name(),
-                ResourceKind.PROTECTION_GROUP,
-                group.namespace(),
-                group.name(),
-                new CustomResourceFact(
-                        meta(Map.of()),
-                        List.of(),
-                        ResourceJson.write(
-                                new ProtectionGroupSpec(members, null, null, null, null, null)),
-                        nothing()));
-    }
-
-    private void claimed(ClusterId site, GroupId group, String... vms) {
-        String claim = HELD.fencingToken("prod", group).toString();
-        for (String vm : vms) {
-            machine(site, vm, Map.of(ApiGroups.CLAIM, claim));
-        }
-    }
-
-    private void stands(String... vms) {
-        for (String vm : vms) {
-            machine(SOURCE, vm, Map.of());
-        }
-    }
-
-    private void machine(ClusterId site, String name, Map<String, String> annotations) {
-        put(
-                site.name(),
-                ResourceKind.VIRTUAL_MACHINE,
-                "shop",
-                name,
-                new VirtualMachineFact(
-                        meta(annotations), true, null, List.of(), List.of(), null, null));
-    }
-
-    private int version;
-
-    private ObjectMeta meta(Map<String, String> annotations) {
-        return new ObjectMeta("u", String.valueOf(++version), 1, Instant.EPOCH, null, annotations);
-    }
-
-    private static JsonNode nothing() {
-        return ResourceJson.mapper().createObjectNode();
-    }
-
-    private void put(
-            String cluster, ResourceKind kind, String namespace, String name, ClusterFact fact) {
-        view.apply(new FactKey(cluster, kind.qualified(), namespace, name), fact);
-    }
-
-    private static Tenant tenant() {
-        return new Tenant(
-                "prod",
-                "dr-prod",
-                ResourceJson.read(
-                        "spec",
-                        ResourceJson.mapper()
-                                .createObjectNode()
-                                .<com.fasterxml.jackson.databind.node.ObjectNode>set(
-                                        "primary", site(SOURCE))
-                                .set("dr", site(TARGET)),
-                        ProtectionZoneSpec.class),
-                new Granted(
-                        List.of(),
-                        OptionalInt.of(2),
-                        OptionalInt.of(3),
-                        OptionalInt.empty(),
-                        OptionalInt.empty()));
-    }
-
-    private static JsonNode site(ClusterId cluster) {
-        return ResourceJson.mapper().createObjectNode().put("name", cluster.name());
-    }
+  private static JsonNode site(ClusterId cluster) {
+    return ResourceJson.mapper().createObjectNode().put("name", cluster.name());
+  }
 }

@@ -40,195 +40,178 @@ import org.junit.jupiter.api.Test;
 
 class ReplicationsTest {
 
-    private static final ObjectMeta META = new ObjectMeta("u", "1", 1, NOW, null, Map.of());
+  private static final ObjectMeta META = new ObjectMeta("u", "1", 1, NOW, null, Map.of());
 
-    private final TenantView view = new TenantView(_ -> {});
+  private final TenantView view = new TenantView(_ -> {});
 
-    @Test
-    void a_listed_peer_of_which_neither_site_has_a_node_was_removed() {
-        emit(ConnectionState.CONNECTING);
-        assertThat(replication().removed()).as("no node was listed yet").isEmpty();
-        node(SOURCE, "n3");
-        node(TARGET, "n2");
-        assertThat(replication().removed()).containsExactly("n1");
-        node(SOURCE, "n1");
-        assertThat(replication().removed()).isEmpty();
-    }
+  @Test
+  void a_listed_peer_of_which_neither_site_has_a_node_was_removed() {
+    emit(ConnectionState.CONNECTING);
+    assertThat(replication().removed()).as("no node was listed yet").isEmpty();
+    node(SOURCE, "n3");
+    node(TARGET, "n2");
+    assertThat(replication().removed()).containsExactly("n1");
+    node(SOURCE, "n1");
+    assertThat(replication().removed()).isEmpty();
+  }
 
-    @Test
-    void a_tainted_node_is_out_of_service_only_while_its_reachable_site_shows_it_as_not_ready() {
-        List<String> taint = List.of("node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
-        emit(ConnectionState.CONNECTING);
-        node(
-                SOURCE,
-                "n1",
-                new NodeFact(
-                        META, false, false, List.of("node.kubernetes.io/unreachable:NoExecute")));
-        assertThat(replication().outOfService()).isEmpty();
-        node(SOURCE, "n1", new NodeFact(META, true, false, taint));
-        assertThat(replication().outOfService()).isEmpty();
+  @Test
+  void a_tainted_node_is_out_of_service_only_while_its_reachable_site_shows_it_as_not_ready() {
+    List<String> taint = List.of("node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
+    emit(ConnectionState.CONNECTING);
+    node(
+        SOURCE,
+        "n1",
+        new NodeFact(META, false, false, List.of("node.kubernetes.io/unreachable:NoExecute")));
+    assertThat(replication().outOfService()).isEmpty();
+    node(SOURCE, "n1", new NodeFact(META, true, false, taint));
+    assertThat(replication().outOfService()).isEmpty();
 
-        node(SOURCE, "n1", new NodeFact(META, false, false, taint));
-        assertThat(replication().outOfService()).containsExactly("n1");
-        assertThat(replication().of(Set.of("vm")).without(Set.of("other")).outOfService())
-                .containsExactly("n1");
+    node(SOURCE, "n1", new NodeFact(META, false, false, taint));
+    assertThat(replication().outOfService()).containsExactly("n1");
+    assertThat(replication().of(Set.of("vm")).without(Set.of("other")).outOfService())
+        .containsExactly("n1");
 
-        Site unreachable =
-                new Site(
-                        SOURCE,
-                        false,
-                        true,
-                        Optional.empty(),
-                        site(SOURCE).members(),
-                        Optional.empty(),
-                        Optional.empty());
-        assertThat(replication(unreachable).outOfService()).isEmpty();
-    }
+    Site unreachable =
+        new Site(
+            SOURCE,
+            false,
+            true,
+            Optional.empty(),
+            site(SOURCE).members(),
+            Optional.empty(),
+            Optional.empty());
+    assertThat(replication(unreachable).outOfService()).isEmpty();
+  }
 
-    @Test
-    void a_connected_replica_exists() {
-        emit(ConnectionState.CONNECTED);
-        node(SOURCE, "n3");
-        node(TARGET, "n2");
-        assertThat(replication().removed()).isEmpty();
-    }
+  @Test
+  void a_connected_replica_exists() {
+    emit(ConnectionState.CONNECTED);
+    node(SOURCE, "n3");
+    node(TARGET, "n2");
+    assertThat(replication().removed()).isEmpty();
+  }
 
-    @Test
-    void a_tie_breaker_of_neither_site_that_is_down_exists_too() {
-        DrbdResourceState reported = with(targetReport(), s -> peer(s, p -> tieBreaker())).state();
-        view.applyDrbd(
-                TARGET.name(),
-                "n2",
-                RESOURCE,
-                new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, reported));
-        node(SOURCE, "n3");
-        node(TARGET, "n2");
-        assertThat(replication().removed()).isEmpty();
-    }
+  @Test
+  void a_tie_breaker_of_neither_site_that_is_down_exists_too() {
+    DrbdResourceState reported = with(targetReport(), s -> peer(s, p -> tieBreaker())).state();
+    view.applyDrbd(
+        TARGET.name(),
+        "n2",
+        RESOURCE,
+        new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, reported));
+    node(SOURCE, "n3");
+    node(TARGET, "n2");
+    assertThat(replication().removed()).isEmpty();
+  }
 
-    @Test
-    void a_lost_site_that_was_forgotten_with_kafka_is_unknown_and_not_empty() {
-        emit(ConnectionState.CONNECTED);
-        node(TARGET, "n2");
-        Member unobserved =
-                new Member(
-                        "vm",
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        List.of(
-                                new Disk(
-                                        "disk",
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        Map.of(),
-                                        Optional.empty(),
-                                        true)),
-                        Optional.empty());
-        Site lost =
-                new Site(
-                        SOURCE,
-                        false,
-                        false,
-                        Optional.empty(),
-                        List.of(unobserved),
-                        Optional.empty(),
-                        Optional.empty());
-
-        Replication observed =
-                new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
-                        .of(List.of(lost, site(TARGET)), Optional.empty());
-
-        assertThat(observed.volumes())
-                .singleElement()
-                .satisfies(volume -> assertThat(volume.resource()).contains(RESOURCE));
-        assertThat(observed.reportsOf(RESOURCE, SOURCE))
-                .singleElement()
-                .satisfies(
-                        host -> {
-                            assertThat(host.node()).isEqualTo("n1");
-                            assertThat(host.isCurrentAt(NOW, Freshness.REPORT)).isFalse();
-                            assertThat(host.state().role().is(Role.SECONDARY)).isFalse();
-                        });
-    }
-
-    private static Peer tieBreaker() {
-        PeerVolume none =
-                new PeerVolume(
-                        0,
-                        Word.of(ReplicationState.OFF),
-                        Word.of(DiskState.DUNKNOWN),
-                        List.of("no"),
-                        null,
-                        0L,
-                        0L,
-                        0L,
-                        true,
-                        null);
-        return new Peer(
-                "far",
-                3,
-                Word.of(ConnectionState.CONNECTING),
-                Word.of(Role.UNKNOWN),
-                0L,
-                List.of(none));
-    }
-
-    private void emit(ConnectionState connection) {
-        DrbdResourceState reported =
-                peer(state("n2", "n1"), p -> peer(p, connection, Role.UNKNOWN, 0L));
-        view.applyDrbd(
-                TARGET.name(),
-                "n2",
-                RESOURCE,
-                new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, reported));
-    }
-
-    private void node(ClusterId cluster, String name) {
-        node(cluster, name, new NodeFact(META, true, false, List.of()));
-    }
-
-    private void node(ClusterId cluster, String name, NodeFact fact) {
-        view.apply(new FactKey(cluster.name(), ResourceKind.NODE.qualified(), "", name), fact);
-    }
-
-    private Replication replication() {
-        return replication(site(SOURCE));
-    }
-
-    private Replication replication(Site source) {
-        return new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
-                .of(List.of(source, site(TARGET)), Optional.empty());
-    }
-
-    private static Site site(ClusterId cluster) {
-        PersistentVolumeFact volume =
-                new PersistentVolumeFact(META, "linstor", RESOURCE, "ns", "disk", "Bound", null);
-        Disk disk =
+  @Test
+  void a_lost_site_that_was_forgotten_with_kafka_is_unknown_and_not_empty() {
+    emit(ConnectionState.CONNECTED);
+    node(TARGET, "n2");
+    Member unobserved =
+        new Member(
+            "vm",
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(
                 new Disk(
-                        "disk",
-                        Optional.empty(),
-                        Optional.of(volume),
-                        Optional.empty(),
-                        Map.of(),
-                        Optional.empty(),
-                        false);
-        Member vm =
-                new Member(
-                        "vm",
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        List.of(disk),
-                        Optional.empty());
-        return new Site(
-                cluster,
-                true,
-                true,
-                Optional.empty(),
-                List.of(vm),
-                Optional.empty(),
-                Optional.empty());
-    }
+                    "disk",
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Map.of(),
+                    Optional.empty(),
+                    true)),
+            Optional.empty());
+    Site lost =
+        new Site(
+            SOURCE,
+            false,
+            false,
+            Optional.empty(),
+            List.of(unobserved),
+            Optional.empty(),
+            Optional.empty());
+
+    Replication observed =
+        new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
+            .of(List.of(lost, site(TARGET)), Optional.empty());
+
+    assertThat(observed.volumes())
+        .singleElement()
+        .satisfies(volume -> assertThat(volume.resource()).contains(RESOURCE));
+    assertThat(observed.reportsOf(RESOURCE, SOURCE))
+        .singleElement()
+        .satisfies(
+            host -> {
+              assertThat(host.node()).isEqualTo("n1");
+              assertThat(host.isCurrentAt(NOW, Freshness.REPORT)).isFalse();
+              assertThat(host.state().role().is(Role.SECONDARY)).isFalse();
+            });
+  }
+
+  private static Peer tieBreaker() {
+    PeerVolume none =
+        new PeerVolume(
+            0,
+            Word.of(ReplicationState.OFF),
+            Word.of(DiskState.DUNKNOWN),
+            List.of("no"),
+            null,
+            0L,
+            0L,
+            0L,
+            true,
+            null);
+    return new Peer(
+        "far", 3, Word.of(ConnectionState.CONNECTING), Word.of(Role.UNKNOWN), 0L, List.of(none));
+  }
+
+  private void emit(ConnectionState connection) {
+    DrbdResourceState reported =
+        peer(state("n2", "n1"), p -> peer(p, connection, Role.UNKNOWN, 0L));
+    view.applyDrbd(
+        TARGET.name(),
+        "n2",
+        RESOURCE,
+        new RoutedDrbdState(TARGET.name(), "site2", 1, NOW, reported));
+  }
+
+  private void node(ClusterId cluster, String name) {
+    node(cluster, name, new NodeFact(META, true, false, List.of()));
+  }
+
+  private void node(ClusterId cluster, String name, NodeFact fact) {
+    view.apply(new FactKey(cluster.name(), ResourceKind.NODE.qualified(), "", name), fact);
+  }
+
+  private Replication replication() {
+    return replication(site(SOURCE));
+  }
+
+  private Replication replication(Site source) {
+    return new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
+        .of(List.of(source, site(TARGET)), Optional.empty());
+  }
+
+  private static Site site(ClusterId cluster) {
+    PersistentVolumeFact volume =
+        new PersistentVolumeFact(META, "linstor", RESOURCE, "ns", "disk", "Bound", null);
+    Disk disk =
+        new Disk(
+            "disk",
+            Optional.empty(),
+            Optional.of(volume),
+            Optional.empty(),
+            Map.of(),
+            Optional.empty(),
+            false);
+    Member vm =
+        new Member(
+            "vm", Optional.empty(), Optional.empty(), List.of(), List.of(disk), Optional.empty());
+    return new Site(
+        cluster, true, true, Optional.empty(), List.of(vm), Optional.empty(), Optional.empty());
+  }
 }

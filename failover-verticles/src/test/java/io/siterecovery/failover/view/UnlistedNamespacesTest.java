@@ -26,103 +26,94 @@ import org.junit.jupiter.api.Test;
 
 class UnlistedNamespacesTest {
 
-    private final TenantView view = new TenantView(_ -> {});
+  private final TenantView view = new TenantView(_ -> {});
 
-    @Test
-    void groups_in_an_unlisted_namespace_are_released_before_the_namespace() {
-        zone("web");
-        group("shop", new Owner.At(SOURCE));
-        UnlistedNamespaces now = with("shop", "web");
-        assertThat(now.kept()).containsExactly("shop", "web");
-        assertThat(now.releases("shop")).isTrue();
-        assertThat(now.releases("web")).isFalse();
-        view.apply(key(ResourceKind.GROUP_OWNERSHIP, "shop.g"), null);
-        assertThat(with("shop", "web").kept()).containsExactly("web");
-    }
+  @Test
+  void groups_in_an_unlisted_namespace_are_released_before_the_namespace() {
+    zone("web");
+    group("shop", new Owner.At(SOURCE));
+    UnlistedNamespaces now = with("shop", "web");
+    assertThat(now.kept()).containsExactly("shop", "web");
+    assertThat(now.releases("shop")).isTrue();
+    assertThat(now.releases("web")).isFalse();
+    view.apply(key(ResourceKind.GROUP_OWNERSHIP, "shop.g"), null);
+    assertThat(with("shop", "web").kept()).containsExactly("web");
+  }
 
-    @Test
-    void while_a_group_is_away_from_home_its_namespace_is_protected_as_before() {
-        zone("web");
-        group("shop", new Owner.At(TARGET));
-        assertThat(with("shop", "web").releases("shop")).isFalse();
-        assertThat(with("shop", "web").blockers()).containsKey("shop");
-        group("shop", new Owner.Moving(TARGET, SOURCE));
-        assertThat(with("shop", "web").releases("shop")).isFalse();
-        assertThat(with("shop", "web").kept()).contains("shop");
-    }
+  @Test
+  void while_a_group_is_away_from_home_its_namespace_is_protected_as_before() {
+    zone("web");
+    group("shop", new Owner.At(TARGET));
+    assertThat(with("shop", "web").releases("shop")).isFalse();
+    assertThat(with("shop", "web").blockers()).containsKey("shop");
+    group("shop", new Owner.Moving(TARGET, SOURCE));
+    assertThat(with("shop", "web").releases("shop")).isFalse();
+    assertThat(with("shop", "web").kept()).contains("shop");
+  }
 
-    @Test
-    void a_request_that_was_refused_lets_nothing_go() {
-        zone("web", "of-another");
-        group("shop", new Owner.At(SOURCE));
-        assertThat(with("shop", "web").releases("shop")).isFalse();
-        assertThat(with("shop", "web").kept()).containsExactly("shop", "web");
-    }
+  @Test
+  void a_request_that_was_refused_lets_nothing_go() {
+    zone("web", "of-another");
+    group("shop", new Owner.At(SOURCE));
+    assertThat(with("shop", "web").releases("shop")).isFalse();
+    assertThat(with("shop", "web").kept()).containsExactly("shop", "web");
+  }
 
-    @Test
-    void a_deployment_keeps_all_namespaces_until_nothing_is_left_outside_its_list() {
-        zone("web");
-        group("shop", new Owner.At(SOURCE));
-        assertThat(with().kept()).isNull();
-        assertThat(with().releases("shop")).isTrue();
-        view.apply(key(ResourceKind.GROUP_OWNERSHIP, "shop.g"), null);
-        assertThat(with().kept()).containsExactly("web");
-        zone();
-        assertThat(with().kept()).isNull();
-        assertThat(with().releases("shop")).isFalse();
-    }
+  @Test
+  void a_deployment_keeps_all_namespaces_until_nothing_is_left_outside_its_list() {
+    zone("web");
+    group("shop", new Owner.At(SOURCE));
+    assertThat(with().kept()).isNull();
+    assertThat(with().releases("shop")).isTrue();
+    view.apply(key(ResourceKind.GROUP_OWNERSHIP, "shop.g"), null);
+    assertThat(with().kept()).containsExactly("web");
+    zone();
+    assertThat(with().kept()).isNull();
+    assertThat(with().releases("shop")).isFalse();
+  }
 
-    private UnlistedNamespaces with(String... granted) {
-        ObjectNode spec = spec(granted);
-        return UnlistedNamespaces.of(
-                view,
-                new Tenant(
-                        "prod",
-                        "dr-prod",
-                        ResourceJson.read("spec", spec, ProtectionZoneSpec.class)));
-    }
+  private UnlistedNamespaces with(String... granted) {
+    ObjectNode spec = spec(granted);
+    return UnlistedNamespaces.of(
+        view,
+        new Tenant("prod", "dr-prod", ResourceJson.read("spec", spec, ProtectionZoneSpec.class)));
+  }
 
-    private void zone(String... listed) {
-        report(ResourceKind.PROTECTION_ZONE, "prod", spec(listed));
-    }
+  private void zone(String... listed) {
+    report(ResourceKind.PROTECTION_ZONE, "prod", spec(listed));
+  }
 
-    private void group(String namespace, Owner holder) {
-        Ownership ownership =
-                new Ownership(
-                        holder,
-                        1,
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        Optional.empty(),
-                        Set.of());
-        report(
-                ResourceKind.GROUP_OWNERSHIP,
-                namespace + ".g",
-                ResourceJson.write(Ownerships.write(new GroupId(namespace, "g"), ownership)));
-    }
+  private void group(String namespace, Owner holder) {
+    Ownership ownership =
+        new Ownership(
+            holder, 1, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Set.of());
+    report(
+        ResourceKind.GROUP_OWNERSHIP,
+        namespace + ".g",
+        ResourceJson.write(Ownerships.write(new GroupId(namespace, "g"), ownership)));
+  }
 
-    private void report(ResourceKind kind, String name, ObjectNode spec) {
-        view.apply(
-                key(kind, name),
-                new CustomResourceFact(
-                        new ObjectMeta(name, "1", 1, NOW, null, Map.of()),
-                        List.of(),
-                        spec,
-                        JsonNodeFactory.instance.objectNode()));
-    }
+  private void report(ResourceKind kind, String name, ObjectNode spec) {
+    view.apply(
+        key(kind, name),
+        new CustomResourceFact(
+            new ObjectMeta(name, "1", 1, NOW, null, Map.of()),
+            List.of(),
+            spec,
+            JsonNodeFactory.instance.objectNode()));
+  }
 
-    private static FactKey key(ResourceKind kind, String name) {
-        return new FactKey(FactKey.QUORUM, kind.qualified(), "dr-prod", name);
-    }
+  private static FactKey key(ResourceKind kind, String name) {
+    return new FactKey(FactKey.QUORUM, kind.qualified(), "dr-prod", name);
+  }
 
-    private static ObjectNode spec(String... namespaces) {
-        ObjectNode spec = JsonNodeFactory.instance.objectNode();
-        spec.putObject("primary").put("name", SOURCE.name());
-        spec.putObject("dr").put("name", TARGET.name());
-        if (namespaces.length > 0) {
-            List.of(namespaces).forEach(spec.putArray("namespaces")::add);
-        }
-        return spec;
+  private static ObjectNode spec(String... namespaces) {
+    ObjectNode spec = JsonNodeFactory.instance.objectNode();
+    spec.putObject("primary").put("name", SOURCE.name());
+    spec.putObject("dr").put("name", TARGET.name());
+    if (namespaces.length > 0) {
+      List.of(namespaces).forEach(spec.putArray("namespaces")::add);
     }
+    return spec;
+  }
 }

@@ -9,31 +9,31 @@ import picocli.CommandLine.Option;
 /** {@code -o} for commands whose result is not a Kubernetes resource. */
 public final class DocumentOption {
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "json|yaml",
-            description = "Output format (default: text).")
-    private OutputFormat format = OutputFormat.TABLE;
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "json|yaml",
+      description = "Output format (default: text).")
+  private OutputFormat format = OutputFormat.TABLE;
 
-    /** Prints the document if {@code -o} asks for it, and otherwise the lines. */
-    public void print(Terminal terminal, JsonNode document, List<String> lines) {
-        validate();
-        if (format.raw()) {
-            terminal.document(format.of(List.of(document), true));
-        } else {
-            lines.forEach(terminal::println);
-        }
+  /** Prints the document if {@code -o} asks for it, and otherwise the lines. */
+  public void print(Terminal terminal, JsonNode document, List<String> lines) {
+    validate();
+    if (format.raw()) {
+      terminal.document(format.of(List.of(document), true));
+    } else {
+      lines.forEach(terminal::println);
     }
+  }
 
-    /** Where to print progress, so that standard output has only the document. */
-    public Terminal progress(Terminal terminal) {
-        validate();
-        return format.raw() ? terminal.onStandardError() : terminal;
-    }
+  /** Where to print progress, so that standard output has only the document. */
+  public Terminal progress(Terminal terminal) {
+    validate();
+    return format.raw() ? terminal.onStandardError() : terminal;
+  }
 
-    private void validate() {
-        if (format.kind() == OutputFormat.Kind.NAME) {
-            throw new UsageError("-o name is not supported here. Use -o json or -o yaml");
-        }
+  private void validate() {
+    if (format.kind() == OutputFormat.Kind.NAME) {
+      throw new UsageError("-o name is not supported here. Use -o json or -o yaml");
     }
+  }
 }

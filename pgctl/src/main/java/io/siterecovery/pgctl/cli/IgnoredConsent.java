@@ -8,11 +8,11 @@ import picocli.CommandLine.Option;
  */
 public final class IgnoredConsent {
 
-    @Option(
-            names = {"-y", "--yes"},
-            hidden = true)
-    boolean yes;
+  @Option(
+      names = {"-y", "--yes"},
+      hidden = true)
+  boolean yes;
 
-    @Option(names = "--accept-loss", hidden = true)
-    boolean acceptLoss;
+  @Option(names = "--accept-loss", hidden = true)
+  boolean acceptLoss;
 }

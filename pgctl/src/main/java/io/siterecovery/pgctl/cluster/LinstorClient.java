@@ -19,146 +19,136 @@ import org.jspecify.annotations.Nullable;
 /** The LINSTOR controller of a deployment, called with the user's own permissions. */
 public final class LinstorClient {
 
-    public static final String SECRET = "linstor-credentials";
+  public static final String SECRET = "linstor-credentials";
 
-    /** LINSTOR responds to a change only after all satellites have applied it. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  /** LINSTOR responds to a change only after all satellites have applied it. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    public record Replica(String resource, String node, boolean hasDisk, boolean isUpToDate) {}
+  public record Replica(String resource, String node, boolean hasDisk, boolean isUpToDate) {}
 
-    private final ApiServer api;
-    private final String base;
+  private final ApiServer api;
+  private final String base;
 
-    private LinstorClient(Config access, String base) {
-        this.api = new ApiServer("LINSTOR", access, TIMEOUT);
-        this.base = base;
+  private LinstorClient(Config access, String base) {
+    this.api = new ApiServer("LINSTOR", access, TIMEOUT);
+    this.base = base;
+  }
+
+  /** Calls the controller's Service through the proxy of an API server. */
+  public static LinstorClient through(ApiServer cluster, String namespace, String service) {
+    return new LinstorClient(
+        cluster.access(), ApiServer.path(ResourceKind.SERVICE, namespace, service) + "/proxy/v1");
+  }
+
+  /**
+   * As in the control plane, credentials go only to the https URL that their Secret names, because
+   * users who cannot read the Secret may edit the ProtectionZone.
+   */
+  public static LinstorClient at(String url, Optional<JsonNode> secret) {
+    Config access = Config.empty();
+    access.setMasterUrl(
+        Addresses.server(url)
+            .orElseThrow(
+                () ->
+                    Failure.configuration(
+                        "spec.linstor.url in the ProtectionZone " + Addresses.RULE))
+            .toString());
+    if (secret.isPresent()) {
+      access.setCaCertData(value(secret.get(), "ca.crt"));
+      access.setClientCertData(value(secret.get(), "tls.crt"));
+      access.setClientKeyData(value(secret.get(), "tls.key"));
+      access.setOauthToken(value(secret.get(), "token"));
+      boolean isForUrl =
+          String.valueOf(value(secret.get(), "url"))
+              .replaceFirst("/$", "")
+              .equals(url.replaceFirst("/$", ""));
+      if (!isForUrl || (access.getOauthToken() != null && !url.startsWith("https://"))) {
+        throw Failure.configuration(
+            "the credentials in the Secret %s are not sent to %s. Set its url key and spec.linstor.url to the same https URL"
+                .formatted(SECRET, url));
+      }
     }
+    return new LinstorClient(access, "/v1");
+  }
 
-    /** Calls the controller's Service through the proxy of an API server. */
-    public static LinstorClient through(ApiServer cluster, String namespace, String service) {
-        return new LinstorClient(
-                cluster.access(),
-                ApiServer.path(ResourceKind.SERVICE, namespace, service) + "/proxy/v1");
-    }
+  private static @Nullable String value(JsonNode secret, String key) {
+    String text =
+        new String(
+                Base64.getMimeDecoder().decode(secret.path("data").path(key).asText()),
+                StandardCharsets.UTF_8)
+            .strip();
+    return text.isEmpty() ? null : text;
+  }
 
-    /**
-     * As in the control plane, credentials go only to the https URL that their Secret names,
-     * because users who cannot read the Secret may edit the ProtectionZone.
-     */
-    public static LinstorClient at(String url, Optional<JsonNode> secret) {
-        Config access = Config.empty();
-        access.setMasterUrl(
-                Addresses.server(url)
-                        .orElseThrow(
-                                () ->
-                                        Failure.configuration(
-                                                "spec.linstor.url in the ProtectionZone "
-                                                        + Addresses.RULE))
-                        .toString());
-        if (secret.isPresent()) {
-            access.setCaCertData(value(secret.get(), "ca.crt"));
-            access.setClientCertData(value(secret.get(), "tls.crt"));
-            access.setClientKeyData(value(secret.get(), "tls.key"));
-            access.setOauthToken(value(secret.get(), "token"));
-            boolean isForUrl =
-                    String.valueOf(value(secret.get(), "url"))
-                            .replaceFirst("/$", "")
-                            .equals(url.replaceFirst("/$", ""));
-            if (!isForUrl || (access.getOauthToken() != null && !url.startsWith("https://"))) {
-                throw Failure.configuration(
-                        "the credentials in the Secret %s are not sent to %s. Set its url key and spec.linstor.url to the same https URL"
-                                .formatted(SECRET, url));
-            }
-        }
-        return new LinstorClient(access, "/v1");
-    }
-
-    private static @Nullable String value(JsonNode secret, String key) {
-        String text =
-                new String(
-                                Base64.getMimeDecoder()
-                                        .decode(secret.path("data").path(key).asText()),
-                                StandardCharsets.UTF_8)
-                        .strip();
-        return text.isEmpty() ? null : text;
-    }
-
-    public List<Replica> replicas() {
-        return api.get(base + "/view/resources")
-                .valueStream()
-                .map(
-                        replica ->
-                                new Replica(
-                                        replica.path("name").asText(),
-                                        replica.path("node_name").asText(),
-                                        replica.path("flags")
-                                                .valueStream()
-                                                .noneMatch(
-                                                        flag -> flag.asText().endsWith("DISKLESS")),
-                                        !replica.path("volumes").isEmpty()
-                                                && replica.path("volumes")
-                                                        .valueStream()
-                                                        .allMatch(
-                                                                volume ->
-                                                                        volume.at(
-                                                                                        "/state/disk_state")
-                                                                                .asText()
-                                                                                .equals(
-                                                                                        "UpToDate"))))
-                .toList();
-    }
-
-    /** The storage pools of each node that is online, without the diskless ones. */
-    public Map<String, Set<String>> onlinePools() {
-        List<String> online =
-                api.get(base + "/nodes")
+  public List<Replica> replicas() {
+    return api.get(base + "/view/resources")
+        .valueStream()
+        .map(
+            replica ->
+                new Replica(
+                    replica.path("name").asText(),
+                    replica.path("node_name").asText(),
+                    replica
+                        .path("flags")
                         .valueStream()
-                        .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
-                        .map(node -> node.path("name").asText())
-                        .toList();
-        return api.get(base + "/view/storage-pools")
-                .valueStream()
-                .filter(pool -> online.contains(pool.path("node_name").asText()))
-                .filter(pool -> !pool.path("provider_kind").asText().equals("DISKLESS"))
-                .collect(
-                        Collectors.groupingBy(
-                                pool -> pool.path("node_name").asText(),
-                                Collectors.mapping(
-                                        pool -> pool.path("storage_pool_name").asText(),
-                                        Collectors.toSet())));
-    }
+                        .noneMatch(flag -> flag.asText().endsWith("DISKLESS")),
+                    !replica.path("volumes").isEmpty()
+                        && replica
+                            .path("volumes")
+                            .valueStream()
+                            .allMatch(
+                                volume ->
+                                    volume.at("/state/disk_state").asText().equals("UpToDate"))))
+        .toList();
+  }
 
-    /** Removes a node with all its replicas. LINSTOR refuses this for a node that is connected. */
-    public void loseNode(String node) {
-        check(api.delete(base + "/nodes/" + ApiServer.segment("node", node) + "/lost"));
-    }
+  /** The storage pools of each node that is online, without the diskless ones. */
+  public Map<String, Set<String>> onlinePools() {
+    List<String> online =
+        api.get(base + "/nodes")
+            .valueStream()
+            .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
+            .map(node -> node.path("name").asText())
+            .toList();
+    return api.get(base + "/view/storage-pools")
+        .valueStream()
+        .filter(pool -> online.contains(pool.path("node_name").asText()))
+        .filter(pool -> !pool.path("provider_kind").asText().equals("DISKLESS"))
+        .collect(
+            Collectors.groupingBy(
+                pool -> pool.path("node_name").asText(),
+                Collectors.mapping(
+                    pool -> pool.path("storage_pool_name").asText(), Collectors.toSet())));
+  }
 
-    /**
-     * @param pool null for LINSTOR's default
-     */
-    public void createReplica(String node, String resource, @Nullable String pool) {
-        ArrayNode request = JsonNodeFactory.instance.arrayNode();
-        ObjectNode replica =
-                request.addObject()
-                        .putObject("resource")
-                        .put("name", resource)
-                        .put("node_name", node);
-        if (pool != null) {
-            replica.putObject("props").put("StorPoolName", pool);
-        }
-        check(
-                api.create(
-                        base
-                                + "/resource-definitions/"
-                                + ApiServer.segment("resource", resource)
-                                + "/resources",
-                        request));
-    }
+  /** Removes a node with all its replicas. LINSTOR refuses this for a node that is connected. */
+  public void loseNode(String node) {
+    check(api.delete(base + "/nodes/" + ApiServer.segment("node", node) + "/lost"));
+  }
 
-    private static void check(JsonNode results) {
-        String errors = ApiServer.linstorErrors(results);
-        if (!errors.isEmpty()) {
-            throw new Failure(Failure.Kind.REFUSED, "LINSTOR: " + errors);
-        }
+  /**
+   * @param pool null for LINSTOR's default
+   */
+  public void createReplica(String node, String resource, @Nullable String pool) {
+    ArrayNode request = JsonNodeFactory.instance.arrayNode();
+    ObjectNode replica =
+        request.addObject().putObject("resource").put("name", resource).put("node_name", node);
+    if (pool != null) {
+      replica.putObject("props").put("StorPoolName", pool);
     }
+    check(
+        api.create(
+            base
+                + "/resource-definitions/"
+                + ApiServer.segment("resource", resource)
+                + "/resources",
+            request));
+  }
+
+  private static void check(JsonNode results) {
+    String errors = ApiServer.linstorErrors(results);
+    if (!errors.isEmpty()) {
+      throw new Failure(Failure.Kind.REFUSED, "LINSTOR: " + errors);
+    }
+  }
 }

@@ -21,41 +21,40 @@ import picocli.CommandLine.Mixin;
 @Command(name = "view", description = "Print the settings, without credentials.")
 public final class ConfigViewCommand implements Callable<Integer> {
 
-    @Mixin private final DocumentOption output = new DocumentOption();
-    private final Connection clusters;
+  @Mixin private final DocumentOption output = new DocumentOption();
+  private final Connection clusters;
 
-    ConfigViewCommand() {
-        this(new Connection());
-    }
+  ConfigViewCommand() {
+    this(new Connection());
+  }
 
-    public ConfigViewCommand(Connection clusters) {
-        this.clusters = clusters;
-    }
+  public ConfigViewCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
-    @Override
-    public Integer call() {
-        Settings settings = clusters.settings();
-        Path file = settings.folder().resolve("config");
-        ObjectNode view = ResourceJson.mapper().createObjectNode().put("file", file.toString());
-        List<String> lines = new ArrayList<>(List.of("# " + file));
-        List<String> sources = new ArrayList<>();
-        for (String key : Settings.keys()) {
-            String value = settings.value(key);
-            if (value != null && key.equals(Settings.ONBOARDING_SERVER)) {
-                value = value.replaceFirst("^(\\w+://)?.*@", "$1REDACTED@");
-            }
-            view.withObject("/settings").put(key, value);
-            lines.add(key + "=" + (value == null ? "" : value));
-            if (value != null && key.endsWith("_CLUSTER")) {
-                Path own = new KubeconfigCopy(settings.folder(), value).file();
-                boolean exists = Files.exists(own);
-                view.withObject("/kubeconfigs").put(value, exists ? own.toString() : null);
-                sources.add(
-                        "# " + value + ": " + (exists ? own : "the kubectl context of this name"));
-            }
-        }
-        lines.addAll(sources);
-        output.print(clusters.terminal(), view, lines);
-        return 0;
+  @Override
+  public Integer call() {
+    Settings settings = clusters.settings();
+    Path file = settings.folder().resolve("config");
+    ObjectNode view = ResourceJson.mapper().createObjectNode().put("file", file.toString());
+    List<String> lines = new ArrayList<>(List.of("# " + file));
+    List<String> sources = new ArrayList<>();
+    for (String key : Settings.keys()) {
+      String value = settings.value(key);
+      if (value != null && key.equals(Settings.ONBOARDING_SERVER)) {
+        value = value.replaceFirst("^(\\w+://)?.*@", "$1REDACTED@");
+      }
+      view.withObject("/settings").put(key, value);
+      lines.add(key + "=" + (value == null ? "" : value));
+      if (value != null && key.endsWith("_CLUSTER")) {
+        Path own = new KubeconfigCopy(settings.folder(), value).file();
+        boolean exists = Files.exists(own);
+        view.withObject("/kubeconfigs").put(value, exists ? own.toString() : null);
+        sources.add("# " + value + ": " + (exists ? own : "the kubectl context of this name"));
+      }
     }
+    lines.addAll(sources);
+    output.print(clusters.terminal(), view, lines);
+    return 0;
+  }
 }

@@ -9,16 +9,16 @@ import picocli.CommandLine.Command;
 @Command(name = "init", description = "Create an empty configuration in ~/.kube/pgctl.")
 public final class InitCommand implements Callable<Integer> {
 
-    @Override
-    public Integer call() {
-        Settings settings = Settings.read(Settings.home());
-        Terminal terminal = Terminal.ofProcess();
-        terminal.success(
-                (settings.create() ? "Created " : "Configuration already exists: ")
-                        + settings.folder().resolve("config"));
-        terminal.println("  Next, register each cluster:");
-        terminal.println(
-                "  pgctl config add-cluster --name <cluster> --kubeconfig <file> --role primary|dr|quorum");
-        return 0;
-    }
+  @Override
+  public Integer call() {
+    Settings settings = Settings.read(Settings.home());
+    Terminal terminal = Terminal.ofProcess();
+    terminal.success(
+        (settings.create() ? "Created " : "Configuration already exists: ")
+            + settings.folder().resolve("config"));
+    terminal.println("  Next, register each cluster:");
+    terminal.println(
+        "  pgctl config add-cluster --name <cluster> --kubeconfig <file> --role primary|dr|quorum");
+    return 0;
+  }
 }

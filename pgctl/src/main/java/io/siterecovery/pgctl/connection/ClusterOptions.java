@@ -7,21 +7,21 @@ import picocli.CommandLine.Option;
 /** The options of every command that calls an API server. */
 public final class ClusterOptions {
 
-    @Option(
-            names = "--kubeconfig",
-            paramLabel = "FILE",
-            description = "Use only the cluster in this kubeconfig.")
-    public @Nullable Path kubeconfig;
+  @Option(
+      names = "--kubeconfig",
+      paramLabel = "FILE",
+      description = "Use only the cluster in this kubeconfig.")
+  public @Nullable Path kubeconfig;
 
-    @Option(
-            names = "--context",
-            paramLabel = "NAME",
-            description = "Use only the cluster of this kubeconfig context.")
-    public @Nullable String context;
+  @Option(
+      names = "--context",
+      paramLabel = "NAME",
+      description = "Use only the cluster of this kubeconfig context.")
+  public @Nullable String context;
 
-    @Option(
-            names = "--request-timeout",
-            paramLabel = "SECONDS",
-            description = "Timeout for a single API request (default: 30; 10 for status).")
-    public @Nullable Integer requestTimeout;
+  @Option(
+      names = "--request-timeout",
+      paramLabel = "SECONDS",
+      description = "Timeout for a single API request (default: 30; 10 for status).")
+  public @Nullable Integer requestTimeout;
 }

@@ -16,42 +16,41 @@ import java.util.Optional;
  */
 public record KubeconfigCopy(Path folder, String cluster) {
 
-    public Path file() {
-        return folder.resolve(cluster + ".kubeconfig");
-    }
+  public Path file() {
+    return folder.resolve(cluster + ".kubeconfig");
+  }
 
-    /** Validates the original before it overwrites the copy. */
-    public void replaceWith(Path original) {
-        UserKubeconfig.read(List.of(original)).access(null);
-        try {
-            if (!Files.exists(file()) || !Files.isSameFile(original, file())) {
-                Files.copy(original, file(), StandardCopyOption.REPLACE_EXISTING);
-            }
-            Files.writeString(origin(), original.toAbsolutePath().toString());
-        } catch (IOException e) {
-            throw Failure.file("copy " + original + " to " + file(), e);
-        }
+  /** Validates the original before it overwrites the copy. */
+  public void replaceWith(Path original) {
+    UserKubeconfig.read(List.of(original)).access(null);
+    try {
+      if (!Files.exists(file()) || !Files.isSameFile(original, file())) {
+        Files.copy(original, file(), StandardCopyOption.REPLACE_EXISTING);
+      }
+      Files.writeString(origin(), original.toAbsolutePath().toString());
+    } catch (IOException e) {
+      throw Failure.file("copy " + original + " to " + file(), e);
     }
+  }
 
-    /** The original, if it has got another server or credential since the copy was written. */
-    Optional<Path> changedOriginal() {
-        try {
-            Path original = Path.of(Files.readString(origin()));
-            boolean changed =
-                    Files.isRegularFile(original)
-                            && Files.getLastModifiedTime(original)
-                                            .compareTo(Files.getLastModifiedTime(file()))
-                                    > 0
-                            && UserKubeconfig.read(List.of(original))
-                                    .hasChangedSince(UserKubeconfig.read(List.of(file())));
-            return changed ? Optional.of(original) : Optional.empty();
-        } catch (IOException | InvalidPathException | Failure e) {
-            // The copy works without its original.
-            return Optional.empty();
-        }
+  /** The original, if it has got another server or credential since the copy was written. */
+  Optional<Path> changedOriginal() {
+    try {
+      Path original = Path.of(Files.readString(origin()));
+      boolean changed =
+          Files.isRegularFile(original)
+              && Files.getLastModifiedTime(original).compareTo(Files.getLastModifiedTime(file()))
+                  > 0
+              && UserKubeconfig.read(List.of(original))
+                  .hasChangedSince(UserKubeconfig.read(List.of(file())));
+      return changed ? Optional.of(original) : Optional.empty();
+    } catch (IOException | InvalidPathException | Failure e) {
+      // The copy works without its original.
+      return Optional.empty();
     }
+  }
 
-    private Path origin() {
-        return folder.resolve(cluster + ".origin");
-    }
+  private Path origin() {
+    return folder.resolve(cluster + ".origin");
+  }
 }

@@ -33,264 +33,254 @@ import picocli.CommandLine.Parameters;
  * removing a node affects every tenant of that node.
  */
 @Command(
-        name = "rebuild-replicas",
-        description = {
-            "Create the LINSTOR replicas that a replaced site lacks.",
-            "First removes the nodes of the old cluster from LINSTOR. Safe to run again."
-        })
+    name = "rebuild-replicas",
+    description = {
+      "Create the LINSTOR replicas that a replaced site lacks.",
+      "First removes the nodes of the old cluster from LINSTOR. Safe to run again."
+    })
 final class RebuildReplicasCommand implements Callable<Integer> {
 
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
-    private String name = "";
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
+  private String name = "";
 
-    @Option(names = "--dry-run", description = "Only show what would be changed.")
-    private boolean dryRun;
+  @Option(names = "--dry-run", description = "Only show what would be changed.")
+  private boolean dryRun;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Skip the confirmation prompt unless data may be lost.")
-    private boolean yes;
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Skip the confirmation prompt unless data may be lost.")
+  private boolean yes;
 
-    @Option(
-            names = "--accept-loss",
-            description = "Like --yes, even if an old node has the last copy of a volume.")
-    private boolean acceptLoss;
+  @Option(
+      names = "--accept-loss",
+      description = "Like --yes, even if an old node has the last copy of a volume.")
+  private boolean acceptLoss;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Seconds.class,
-            description = "How long to wait for the new nodes to join LINSTOR (default: 300).")
-    private int timeout = 300;
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description = "How long to wait for the new nodes to join LINSTOR (default: 300).")
+  private int timeout = 300;
 
-    private final Connection clusters;
+  private final Connection clusters;
 
-    RebuildReplicasCommand() {
-        this(new Connection());
+  RebuildReplicasCommand() {
+    this(new Connection());
+  }
+
+  RebuildReplicasCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
+
+  @Override
+  public Integer call() {
+    Zone zone = zone();
+    List<Group> groups = incompleteGroups(zone);
+    List<String> commands = groups.stream().flatMap(RebuildReplicasCommand::commands).toList();
+    boolean succeeded = true;
+    if (commands.isEmpty()) {
+      clusters
+          .terminal()
+          .println("No group of deployment %s lists a replica to create.".formatted(name));
+    } else {
+      succeeded = rebuild(zone, commands);
     }
+    List<Group> blocked =
+        groups.stream()
+            .filter(group -> group.reason(Group.REBUILT).matches("AgentsMissing|NoSourceReplica"))
+            .toList();
+    blocked.forEach(
+        group ->
+            clusters
+                .terminal()
+                .failure(
+                    "%s is not rebuilt. Run: pgctl explain %s"
+                        .formatted(group.id(), group.reason(Group.REBUILT))));
+    return succeeded && blocked.isEmpty() ? 0 : ExitCodes.FAILED;
+  }
 
-    RebuildReplicasCommand(Connection clusters) {
-        this.clusters = clusters;
-    }
+  private Zone zone() {
+    return api("quorum").list(ResourceKind.PROTECTION_ZONE, "dr-" + name).stream()
+        .map(Zone::new)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Failure(
+                    Failure.Kind.NOT_FOUND,
+                    "deployment %s not found. To list the deployments, run: pgctl status"
+                        .formatted(Failure.quoted(name))));
+  }
 
-    @Override
-    public Integer call() {
-        Zone zone = zone();
-        List<Group> groups = incompleteGroups(zone);
-        List<String> commands = groups.stream().flatMap(RebuildReplicasCommand::commands).toList();
-        boolean succeeded = true;
-        if (commands.isEmpty()) {
-            clusters.terminal()
-                    .println(
-                            "No group of deployment %s lists a replica to create.".formatted(name));
-        } else {
-            succeeded = rebuild(zone, commands);
-        }
-        List<Group> blocked =
-                groups.stream()
-                        .filter(
-                                group ->
-                                        group.reason(Group.REBUILT)
-                                                .matches("AgentsMissing|NoSourceReplica"))
-                        .toList();
-        blocked.forEach(
-                group ->
-                        clusters.terminal()
-                                .failure(
-                                        "%s is not rebuilt. Run: pgctl explain %s"
-                                                .formatted(
-                                                        group.id(), group.reason(Group.REBUILT))));
-        return succeeded && blocked.isEmpty() ? 0 : ExitCodes.FAILED;
-    }
+  private List<Group> incompleteGroups(Zone zone) {
+    return Stream.of("primary", "dr")
+        .map(role -> site(zone, role))
+        .flatMap(
+            site ->
+                site.list(ResourceKind.PROTECTION_GROUP, null).stream()
+                    .map(group -> new Group(site.name(), group)))
+        .filter(
+            group ->
+                zone.covers(group.namespace())
+                    && group.isActiveHere()
+                    && group.isFalse(Group.REBUILT))
+        .toList();
+  }
 
-    private Zone zone() {
-        return api("quorum").list(ResourceKind.PROTECTION_ZONE, "dr-" + name).stream()
-                .map(Zone::new)
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new Failure(
-                                        Failure.Kind.NOT_FOUND,
-                                        "deployment %s not found. To list the deployments, run: pgctl status"
-                                                .formatted(Failure.quoted(name))));
-    }
+  private static Stream<String> commands(Group group) {
+    return group.findings().stream()
+        .filter(finding -> finding.reason().equals(Group.REBUILT))
+        .flatMap(finding -> Stream.ofNullable(finding.action()))
+        .flatMap(action -> orEmpty(action.commands()).stream())
+        .map(ManualCommand::command);
+  }
 
-    private List<Group> incompleteGroups(Zone zone) {
-        return Stream.of("primary", "dr")
-                .map(role -> site(zone, role))
-                .flatMap(
-                        site ->
-                                site.list(ResourceKind.PROTECTION_GROUP, null).stream()
-                                        .map(group -> new Group(site.name(), group)))
-                .filter(
-                        group ->
-                                zone.covers(group.namespace())
-                                        && group.isActiveHere()
-                                        && group.isFalse(Group.REBUILT))
-                .toList();
-    }
-
-    private static Stream<String> commands(Group group) {
-        return group.findings().stream()
-                .filter(finding -> finding.reason().equals(Group.REBUILT))
-                .flatMap(finding -> Stream.ofNullable(finding.action()))
-                .flatMap(action -> orEmpty(action.commands()).stream())
-                .map(ManualCommand::command);
-    }
-
-    private boolean rebuild(Zone zone, List<String> commands) {
-        try {
-            LinstorClient linstor = linstor(zone);
-            ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas());
-            if (changes.isEmpty()) {
-                clusters.terminal().success("LINSTOR already has the replicas");
-                return true;
-            }
-            print(changes);
-            return dryRun || (isConfirmed(changes) && apply(changes, linstor));
-        } catch (Failure e) {
-            throw e.isRejection()
-                    ? new Failure(
-                            e.kind(),
-                            e.sentence().replace(ApiServer.ROLE_HINT, "")
-                                    + ". This command needs access to LINSTOR's API. Run it as a cluster administrator, or run the linstor commands that pgctl status lists")
-                    : e;
-        }
-    }
-
-    private LinstorClient linstor(Zone zone) {
-        Optional<LinstorService> service = Optional.ofNullable(zone.spec().linstor());
-        Optional<String> url = service.map(LinstorService::url);
-        return url.isPresent()
-                ? LinstorClient.at(
-                        url.get(),
-                        api("quorum")
-                                .find(
-                                        ApiServer.path(
-                                                ResourceKind.SECRET,
-                                                zone.namespace(),
-                                                LinstorClient.SECRET)))
-                : LinstorClient.through(
-                        site(zone, service.map(LinstorService::cluster).orElse("quorum")),
-                        service.map(LinstorService::namespace).orElse("piraeus-datastore"),
-                        service.map(LinstorService::service).orElse("linstor-controller:3370"));
-    }
-
-    private void print(ReplicaChanges changes) {
-        Terminal terminal = clusters.terminal();
-        changes.lostNodes()
-                .forEach(
-                        node ->
-                                terminal.println(
-                                        "Remove the lost node %s, with %s of all deployments"
-                                                .formatted(
-                                                        node,
-                                                        UserText.count(
-                                                                changes.replicasOn(node),
-                                                                "replica"))));
-        changes.creations()
-                .forEach(
-                        one ->
-                                terminal.println(
-                                        "Create a replica of %s on %s"
-                                                .formatted(one.resource(), one.location())));
-        if (!changes.lastCopies().isEmpty()) {
-            terminal.warning(
-                    "These volumes have no up-to-date replica on another node, so their data is given up: "
-                            + String.join(", ", changes.lastCopies()));
-        }
-    }
-
-    private boolean isConfirmed(ReplicaChanges changes) {
-        Terminal terminal = clusters.terminal();
-        boolean lossless = changes.lastCopies().isEmpty();
-        if (acceptLoss || (yes && lossless)) {
-            return true;
-        }
-        if (!terminal.interactive()) {
-            terminal.confirmationRequired(lossless ? "--yes" : "--accept-loss");
-            return false;
-        }
-        return terminal.confirm(
-                changes.lostNodes().isEmpty()
-                        ? "Continue?"
-                        : "Removing a node cannot be undone. Continue?");
-    }
-
-    /** One full pool or missing node does not keep the other disks from being replicated. */
-    private boolean apply(ReplicaChanges changes, LinstorClient linstor) {
-        Terminal terminal = clusters.terminal();
-        for (String node : changes.lostNodes()) {
-            linstor.loseNode(node);
-            terminal.success("Removed the lost node " + node);
-        }
-        Map<String, Set<String>> pools = awaitPools(changes, linstor);
-        boolean complete = true;
-        for (ReplicaChanges.Creation creation : changes.creations()) {
-            complete &= create(creation, pools, linstor);
-        }
-        terminal.println(
-                complete
-                        ? "Follow the sync with:  pgctl status"
-                        : "Fix the errors above, then run this command again.");
-        return complete;
-    }
-
-    /** A new node with the name of an old one can register only after that one was removed. */
-    private Map<String, Set<String>> awaitPools(ReplicaChanges changes, LinstorClient linstor) {
-
-        try (ProgressPrinter printer =
-                new ProgressPrinter(
-                        clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
-            while (true) {
-                Map<String, Set<String>> pools = linstor.onlinePools();
-                if (changes.creations().stream().allMatch(one -> one.isPossible(pools))
-                        || printer.elapsed().toSeconds() >= timeout) {
-                    return pools;
-                }
-                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            }
-        }
-    }
-
-    private boolean create(
-            ReplicaChanges.Creation one, Map<String, Set<String>> pools, LinstorClient linstor) {
-        Terminal terminal = clusters.terminal();
-        if (!one.isPossible(pools)) {
-            terminal.failure(
-                    "%s: %s is not online in LINSTOR. Register the node and its storage pool"
-                            .formatted(one.resource(), one.location()));
-            return false;
-        }
-        try {
-            linstor.createReplica(one.node(), one.resource(), one.pool());
-        } catch (Failure e) {
-            if (e.isRejection() || e.kind() == Failure.Kind.UNREACHABLE) {
-                throw e;
-            }
-            terminal.failure(one.resource() + ": " + e.sentence());
-            return false;
-        }
-        terminal.success("Created a replica of %s on %s".formatted(one.resource(), one.node()));
+  private boolean rebuild(Zone zone, List<String> commands) {
+    try {
+      LinstorClient linstor = linstor(zone);
+      ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas());
+      if (changes.isEmpty()) {
+        clusters.terminal().success("LINSTOR already has the replicas");
         return true;
+      }
+      print(changes);
+      return dryRun || (isConfirmed(changes) && apply(changes, linstor));
+    } catch (Failure e) {
+      throw e.isRejection()
+          ? new Failure(
+              e.kind(),
+              e.sentence().replace(ApiServer.ROLE_HINT, "")
+                  + ". This command needs access to LINSTOR's API. Run it as a cluster administrator, or run the linstor commands that pgctl status lists")
+          : e;
     }
+  }
 
-    /**
-     * By the deployment's name for the site: a cluster with the same role may be another tenant's.
-     */
-    private ApiServer site(Zone zone, String role) {
-        return api(zone.resolve(role));
-    }
+  private LinstorClient linstor(Zone zone) {
+    Optional<LinstorService> service = Optional.ofNullable(zone.spec().linstor());
+    Optional<String> url = service.map(LinstorService::url);
+    return url.isPresent()
+        ? LinstorClient.at(
+            url.get(),
+            api("quorum")
+                .find(ApiServer.path(ResourceKind.SECRET, zone.namespace(), LinstorClient.SECRET)))
+        : LinstorClient.through(
+            site(zone, service.map(LinstorService::cluster).orElse("quorum")),
+            service.map(LinstorService::namespace).orElse("piraeus-datastore"),
+            service.map(LinstorService::service).orElse("linstor-controller:3370"));
+  }
 
-    private ApiServer api(String cluster) {
-        return clusters.site(cluster)
-                .orElseThrow(
-                        () ->
-                                Failure.configuration(
-                                        "the cluster %s is not registered. Register all three clusters with pgctl config add-cluster, under the names that the deployment uses"
-                                                .formatted(Failure.quoted(cluster))))
-                .api();
+  private void print(ReplicaChanges changes) {
+    Terminal terminal = clusters.terminal();
+    changes
+        .lostNodes()
+        .forEach(
+            node ->
+                terminal.println(
+                    "Remove the lost node %s, with %s of all deployments"
+                        .formatted(node, UserText.count(changes.replicasOn(node), "replica"))));
+    changes
+        .creations()
+        .forEach(
+            one ->
+                terminal.println(
+                    "Create a replica of %s on %s".formatted(one.resource(), one.location())));
+    if (!changes.lastCopies().isEmpty()) {
+      terminal.warning(
+          "These volumes have no up-to-date replica on another node, so their data is given up: "
+              + String.join(", ", changes.lastCopies()));
     }
+  }
+
+  private boolean isConfirmed(ReplicaChanges changes) {
+    Terminal terminal = clusters.terminal();
+    boolean lossless = changes.lastCopies().isEmpty();
+    if (acceptLoss || (yes && lossless)) {
+      return true;
+    }
+    if (!terminal.interactive()) {
+      terminal.confirmationRequired(lossless ? "--yes" : "--accept-loss");
+      return false;
+    }
+    return terminal.confirm(
+        changes.lostNodes().isEmpty()
+            ? "Continue?"
+            : "Removing a node cannot be undone. Continue?");
+  }
+
+  /** One full pool or missing node does not keep the other disks from being replicated. */
+  private boolean apply(ReplicaChanges changes, LinstorClient linstor) {
+    Terminal terminal = clusters.terminal();
+    for (String node : changes.lostNodes()) {
+      linstor.loseNode(node);
+      terminal.success("Removed the lost node " + node);
+    }
+    Map<String, Set<String>> pools = awaitPools(changes, linstor);
+    boolean complete = true;
+    for (ReplicaChanges.Creation creation : changes.creations()) {
+      complete &= create(creation, pools, linstor);
+    }
+    terminal.println(
+        complete
+            ? "Follow the sync with:  pgctl status"
+            : "Fix the errors above, then run this command again.");
+    return complete;
+  }
+
+  /** A new node with the name of an old one can register only after that one was removed. */
+  private Map<String, Set<String>> awaitPools(ReplicaChanges changes, LinstorClient linstor) {
+
+    try (ProgressPrinter printer =
+        new ProgressPrinter(clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
+      while (true) {
+        Map<String, Set<String>> pools = linstor.onlinePools();
+        if (changes.creations().stream().allMatch(one -> one.isPossible(pools))
+            || printer.elapsed().toSeconds() >= timeout) {
+          return pools;
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    }
+  }
+
+  private boolean create(
+      ReplicaChanges.Creation one, Map<String, Set<String>> pools, LinstorClient linstor) {
+    Terminal terminal = clusters.terminal();
+    if (!one.isPossible(pools)) {
+      terminal.failure(
+          "%s: %s is not online in LINSTOR. Register the node and its storage pool"
+              .formatted(one.resource(), one.location()));
+      return false;
+    }
+    try {
+      linstor.createReplica(one.node(), one.resource(), one.pool());
+    } catch (Failure e) {
+      if (e.isRejection() || e.kind() == Failure.Kind.UNREACHABLE) {
+        throw e;
+      }
+      terminal.failure(one.resource() + ": " + e.sentence());
+      return false;
+    }
+    terminal.success("Created a replica of %s on %s".formatted(one.resource(), one.node()));
+    return true;
+  }
+
+  /**
+   * By the deployment's name for the site: a cluster with the same role may be another tenant's.
+   */
+  private ApiServer site(Zone zone, String role) {
+    return api(zone.resolve(role));
+  }
+
+  private ApiServer api(String cluster) {
+    return clusters
+        .site(cluster)
+        .orElseThrow(
+            () ->
+                Failure.configuration(
+                    "the cluster %s is not registered. Register all three clusters with pgctl config add-cluster, under the names that the deployment uses"
+                        .formatted(Failure.quoted(cluster))))
+        .api();
+  }
 }

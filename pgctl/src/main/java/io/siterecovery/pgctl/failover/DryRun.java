@@ -16,73 +16,71 @@ import java.util.Optional;
 /** {@code pgctl failover --dry-run}: reports what a failover would do. */
 final class DryRun {
 
-    private final Connection clusters;
-    private final Terminal terminal;
-    private final FailoverLocation location;
-    private final FailoverRequest request;
+  private final Connection clusters;
+  private final Terminal terminal;
+  private final FailoverLocation location;
+  private final FailoverRequest request;
 
-    DryRun(Connection clusters, FailoverLocation location, FailoverRequest request) {
-        this.clusters = clusters;
-        this.terminal = clusters.terminal();
-        this.location = location;
-        this.request = request;
-    }
+  DryRun(Connection clusters, FailoverLocation location, FailoverRequest request) {
+    this.clusters = clusters;
+    this.terminal = clusters.terminal();
+    this.location = location;
+    this.request = request;
+  }
 
-    int report(FailoverStatus result) {
-        terminal.println("Pre-flight checks:");
-        boolean passed = Outcome.isCompleted(result);
-        String reason = Outcome.reason(result);
-        List<Group> observed =
-                clusters.workloads().stream()
-                        .flatMap(site -> Groups.find(site, location.name()).stream())
-                        .toList();
-        check(observed.size() >= 2, "Protection Group exists on both clusters", "");
-        Optional<Condition> synced =
-                observed.stream()
-                        .flatMap(group -> group.condition(Group.SYNCED).stream())
-                        .findFirst();
-        boolean defined =
-                synced.filter(one -> one.status().equals("True")).isPresent()
-                        && !reason.equals("DefinitionsMissing");
-        String detail = defined ? "" : synced.map(Condition::message).orElse("no status yet");
-        check(defined, "VM definitions exist on target cluster", detail);
-        check(defined, "PVC definitions exist on target cluster", "");
-        check(defined, "PV definitions exist on target cluster", "");
-        check(
-                !reason.equals("UnsafeToRemoveTaints"),
-                "No other Protection Groups running on target nodes with DRBD taints",
-                "");
-        boolean healthy = observed.stream().anyMatch(Group::isReplicationHealthy);
-        check(healthy, "DRBD replication healthy", "");
-        terminal.println("Estimated failover time: " + estimate(result));
-        FailoverSummary.forecast(terminal, location.name(), result);
-        terminal.println("Ready for failover: " + readiness(result));
-        return passed
-                ? Outcome.SUCCEEDED.code()
-                : new FailoverSummary(terminal, location.name(), request, location).refused(result);
-    }
+  int report(FailoverStatus result) {
+    terminal.println("Pre-flight checks:");
+    boolean passed = Outcome.isCompleted(result);
+    String reason = Outcome.reason(result);
+    List<Group> observed =
+        clusters.workloads().stream()
+            .flatMap(site -> Groups.find(site, location.name()).stream())
+            .toList();
+    check(observed.size() >= 2, "Protection Group exists on both clusters", "");
+    Optional<Condition> synced =
+        observed.stream().flatMap(group -> group.condition(Group.SYNCED).stream()).findFirst();
+    boolean defined =
+        synced.filter(one -> one.status().equals("True")).isPresent()
+            && !reason.equals("DefinitionsMissing");
+    String detail = defined ? "" : synced.map(Condition::message).orElse("no status yet");
+    check(defined, "VM definitions exist on target cluster", detail);
+    check(defined, "PVC definitions exist on target cluster", "");
+    check(defined, "PV definitions exist on target cluster", "");
+    check(
+        !reason.equals("UnsafeToRemoveTaints"),
+        "No other Protection Groups running on target nodes with DRBD taints",
+        "");
+    boolean healthy = observed.stream().anyMatch(Group::isReplicationHealthy);
+    check(healthy, "DRBD replication healthy", "");
+    terminal.println("Estimated failover time: " + estimate(result));
+    FailoverSummary.forecast(terminal, location.name(), result);
+    terminal.println("Ready for failover: " + readiness(result));
+    return passed
+        ? Outcome.SUCCEEDED.code()
+        : new FailoverSummary(terminal, location.name(), request, location).refused(result);
+  }
 
-    private String readiness(FailoverStatus result) {
-        if (!Outcome.isCompleted(result)) {
-            return terminal.red("NO");
-        }
-        return Outcome.notRecovered(result).isEmpty()
-                ? terminal.green("YES")
-                : terminal.yellow("PARTLY");
+  private String readiness(FailoverStatus result) {
+    if (!Outcome.isCompleted(result)) {
+      return terminal.red("NO");
     }
+    return Outcome.notRecovered(result).isEmpty()
+        ? terminal.green("YES")
+        : terminal.yellow("PARTLY");
+  }
 
-    private void check(boolean passed, String what, String detail) {
-        if (passed) {
-            terminal.success(what);
-        } else {
-            terminal.failure(what + ": failed" + (detail.isEmpty() ? "" : ". " + detail));
-        }
+  private void check(boolean passed, String what, String detail) {
+    if (passed) {
+      terminal.success(what);
+    } else {
+      terminal.failure(what + ": failed" + (detail.isEmpty() ? "" : ". " + detail));
     }
+  }
 
-    /** Scripts match the word "seconds" in this line. */
-    private static String estimate(FailoverStatus dryRun) {
-        return dryRun.estimate() == null
-                ? "unknown (no previous failover)"
-                : dryRun.estimate().described(seconds -> seconds + " seconds");
-    }
+  /** Scripts match the word "seconds" in this line. */
+  private static String estimate(FailoverStatus dryRun) {
+    return dryRun.estimate() == null
+        ? "unknown (no previous failover)"
+        : dryRun.estimate().described(seconds -> seconds + " seconds");
+  }
 }

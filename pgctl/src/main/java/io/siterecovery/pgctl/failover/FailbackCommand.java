@@ -15,32 +15,31 @@ import picocli.CommandLine.Parameters;
 @Command(name = "failback", description = "Fail back a group to the primary cluster.")
 public final class FailbackCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            arity = "0..1",
-            paramLabel = "GROUP",
-            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
-    private @Nullable String group;
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "GROUP",
+      description = "Name of the ProtectionGroup, or <namespace>/<name>.")
+  private @Nullable String group;
 
-    @Option(
-            names = "--all",
-            description =
-                    "Fail back every group that is not at its primary site. Waits for any resync to finish.")
-    private boolean all;
+  @Option(
+      names = "--all",
+      description =
+          "Fail back every group that is not at its primary site. Waits for any resync to finish.")
+  private boolean all;
 
-    @Mixin private final FailoverOptions options = new FailoverOptions();
+  @Mixin private final FailoverOptions options = new FailoverOptions();
 
-    @Override
-    public Integer call() {
-        if (all == (group != null)) {
-            throw new UsageError("specify either GROUP or --all");
-        }
-        if (options.ignorePlans && !all) {
-            throw new UsageError(
-                    "--ignore-plans applies only to --all. A single group follows no plan");
-        }
-        return group == null
-                ? new Evacuation(options, new SiteRoute.Failback()).run()
-                : new GroupFailover(options, group, "primary", false).run();
+  @Override
+  public Integer call() {
+    if (all == (group != null)) {
+      throw new UsageError("specify either GROUP or --all");
     }
+    if (options.ignorePlans && !all) {
+      throw new UsageError("--ignore-plans applies only to --all. A single group follows no plan");
+    }
+    return group == null
+        ? new Evacuation(options, new SiteRoute.Failback()).run()
+        : new GroupFailover(options, group, "primary", false).run();
+  }
 }

@@ -25,80 +25,77 @@ import org.jspecify.annotations.Nullable;
 /** Prints the progress of one failover until it finishes. */
 final class FailoverMonitor {
 
-    private static final int DEFAULT_DRBD_WAIT_SECONDS = 30;
+  private static final int DEFAULT_DRBD_WAIT_SECONDS = 30;
 
-    private final Connection clusters;
-    private final Terminal terminal;
-    private final FailoverLocation location;
-    private final FailoverSummary summary;
-    private final @Nullable Integer timeout;
+  private final Connection clusters;
+  private final Terminal terminal;
+  private final FailoverLocation location;
+  private final FailoverSummary summary;
+  private final @Nullable Integer timeout;
 
-    FailoverMonitor(
-            Connection clusters,
-            FailoverLocation location,
-            FailoverRequest request,
-            @Nullable Integer timeout) {
-        this.clusters = clusters;
-        this.terminal = clusters.terminal();
-        this.location = location;
-        this.summary = new FailoverSummary(terminal, location.name(), request, location);
-        this.timeout = timeout;
+  FailoverMonitor(
+      Connection clusters,
+      FailoverLocation location,
+      FailoverRequest request,
+      @Nullable Integer timeout) {
+    this.clusters = clusters;
+    this.terminal = clusters.terminal();
+    this.location = location;
+    this.summary = new FailoverSummary(terminal, location.name(), request, location);
+    this.timeout = timeout;
+  }
+
+  /** Returns the exit code. */
+  int follow(String failover) {
+    Integer drbdWait = clusters.settings().seconds(Settings.DRBD_WAIT_TIME);
+    ProgressPrinter printer = new ProgressPrinter(terminal);
+    FailoverSteps steps =
+        new FailoverSteps(printer, Objects.requireNonNullElse(drbdWait, DEFAULT_DRBD_WAIT_SECONDS));
+    Optional<FailoverStatus> end;
+    try (printer) {
+      printer.onInterrupt(() -> summary.interrupted(failover, steps.ownershipTransferred()));
+      end =
+          watch(failover)
+              .untilEnd(
+                  status -> {
+                    steps.accept(status);
+                    printer.update(steps.waiting());
+                  },
+                  printer::update,
+                  timeout == null ? null : Duration.ofSeconds(timeout));
     }
+    return end.map(summary::ended).orElseGet(() -> summary.timedOut(failover, steps.waiting()));
+  }
 
-    /** Returns the exit code. */
-    int follow(String failover) {
-        Integer drbdWait = clusters.settings().seconds(Settings.DRBD_WAIT_TIME);
-        ProgressPrinter printer = new ProgressPrinter(terminal);
-        FailoverSteps steps =
-                new FailoverSteps(
-                        printer, Objects.requireNonNullElse(drbdWait, DEFAULT_DRBD_WAIT_SECONDS));
-        Optional<FailoverStatus> end;
-        try (printer) {
-            printer.onInterrupt(() -> summary.interrupted(failover, steps.ownershipTransferred()));
-            end =
-                    watch(failover)
-                            .untilEnd(
-                                    status -> {
-                                        steps.accept(status);
-                                        printer.update(steps.waiting());
-                                    },
-                                    printer::update,
-                                    timeout == null ? null : Duration.ofSeconds(timeout));
-        }
-        return end.map(summary::ended).orElseGet(() -> summary.timedOut(failover, steps.waiting()));
+  /** The operation in {@code dr-<d>} continues if the site that has the request is lost. */
+  private FailoverWatch watch(String failover) {
+    Optional<Site> quorum = clusters.site(Site.Role.QUORUM);
+    if (quorum.isEmpty() || location.isOnQuorumCluster()) {
+      return location.watch(failover);
     }
+    Optional<String> deployment = location.deployment();
+    return new FailoverWatch(
+        new ObjectWatch(
+            location.api(),
+            ResourceKind.FAILOVER,
+            location.namespace(),
+            failover,
+            () -> operation(quorum.get(), deployment, failover)));
+  }
 
-    /** The operation in {@code dr-<d>} continues if the site that has the request is lost. */
-    private FailoverWatch watch(String failover) {
-        Optional<Site> quorum = clusters.site(Site.Role.QUORUM);
-        if (quorum.isEmpty() || location.isOnQuorumCluster()) {
-            return location.watch(failover);
-        }
-        Optional<String> deployment = location.deployment();
-        return new FailoverWatch(
-                new ObjectWatch(
-                        location.api(),
-                        ResourceKind.FAILOVER,
-                        location.namespace(),
-                        failover,
-                        () -> operation(quorum.get(), deployment, failover)));
+  private Optional<JsonNode> operation(Site quorum, Optional<String> deployment, String failover) {
+    String name = String.join(".", location.api().name(), location.namespace(), failover);
+    try {
+      return deployment
+          .or(
+              () ->
+                  DeploymentChoice.ofNamespace(clusters, quorum.api(), location.namespace())
+                      .map(Zone::deployment))
+          .map(found -> ApiServer.path(ResourceKind.FAILOVER, "dr-" + found, name))
+          .flatMap(quorum.api()::find);
+    } catch (Failure e) {
+      // The outage of the site is already on the screen.
+      return Optional.empty();
     }
-
-    private Optional<JsonNode> operation(
-            Site quorum, Optional<String> deployment, String failover) {
-        String name = String.join(".", location.api().name(), location.namespace(), failover);
-        try {
-            return deployment
-                    .or(
-                            () ->
-                                    DeploymentChoice.ofNamespace(
-                                                    clusters, quorum.api(), location.namespace())
-                                            .map(Zone::deployment))
-                    .map(found -> ApiServer.path(ResourceKind.FAILOVER, "dr-" + found, name))
-                    .flatMap(quorum.api()::find);
-        } catch (Failure e) {
-            // The outage of the site is already on the screen.
-            return Optional.empty();
-        }
-    }
+  }
 }

@@ -37,186 +37,178 @@ import picocli.CommandLine.Parameters;
  * {@code pgctl reprotect}: shows the diverged data, asks for confirmation, and starts the repair.
  */
 @Command(
-        name = "reprotect",
-        description =
-                "Reconnect StandAlone DRBD replicas, for example after a split brain, or resync replicas that differ. Keeps the active site's data.",
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:The replicas are connected and DRBD is resyncing them.",
-            "1:The repair was refused, or the replicas did not connect.",
-            "2:Invalid command line.",
-            "5:Timed out waiting. The repair continues."
-        })
+    name = "reprotect",
+    description =
+        "Reconnect StandAlone DRBD replicas, for example after a split brain, or resync replicas that differ. Keeps the active site's data.",
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:The replicas are connected and DRBD is resyncing them.",
+      "1:The repair was refused, or the replicas did not connect.",
+      "2:Invalid command line.",
+      "5:Timed out waiting. The repair continues."
+    })
 public final class ReprotectCommand implements Callable<Integer> {
 
-    /** Longer than the control plane waits for the replicas. */
-    private static final int DEFAULT_TIMEOUT_SECONDS = 150;
+  /** Longer than the control plane waits for the replicas. */
+  private static final int DEFAULT_TIMEOUT_SECONDS = 150;
 
-    @Parameters(
-            index = "0",
-            paramLabel = "GROUP",
-            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
-    private String name = "";
+  @Parameters(
+      index = "0",
+      paramLabel = "GROUP",
+      description = "Name of the ProtectionGroup, or <namespace>/<name>.")
+  private String name = "";
 
-    @Option(names = "--discard", description = "Discard the diverged data at the standby site.")
-    private boolean discard;
+  @Option(names = "--discard", description = "Discard the diverged data at the standby site.")
+  private boolean discard;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Skip the confirmation prompt.")
-    private boolean yes;
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Skip the confirmation prompt.")
+  private boolean yes;
 
-    @Option(names = "--accept-loss", description = "Same as --yes.")
-    private boolean acceptLoss;
+  @Option(names = "--accept-loss", description = "Same as --yes.")
+  private boolean acceptLoss;
 
-    @Option(
-            names = "--reason",
-            paramLabel = "TEXT",
-            description = "Reason to record in the audit trail.")
-    private @Nullable String reason;
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "Reason to record in the audit trail.")
+  private @Nullable String reason;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Seconds.class,
-            description = "How long to wait (default: 150). The repair continues after a timeout.")
-    private int timeout = DEFAULT_TIMEOUT_SECONDS;
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description = "How long to wait (default: 150). The repair continues after a timeout.")
+  private int timeout = DEFAULT_TIMEOUT_SECONDS;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Override
-    public Integer call() {
-        Terminal terminal = clusters.terminal();
-        GroupName id = GroupName.of(name, clusters.namespace());
-        Site site = site(id);
-        Group group = Groups.read(site, id);
-        String active = group.activeSite();
-        if (active == null) {
-            throw new Failure(
-                    Failure.Kind.REFUSED,
-                    id
-                            + " has no active site, so pgctl cannot tell which data to keep. For details, run: pgctl status");
-        }
-        if (!group.reason("Reprotecting").equals("StandAlone") && !group.replicasDiffer()) {
-            terminal.success(
-                    "Nothing to repair: no replica of "
-                            + id
-                            + " is StandAlone or waits for an approval");
-            return 0;
-        }
-        Map<String, DivergedData> diverged = diverged(group);
-        if (!diverged.isEmpty() && !isApproved(terminal, group, active, diverged)) {
-            return Outcome.REFUSED.code();
-        }
-        List<String> ids =
-                diverged.values().stream().flatMap(data -> data.ids().stream()).distinct().toList();
-        FailoverLocation location = FailoverLocation.of(site, group);
-        String failover =
-                location.create(
-                        UserRequests.generateName(id.name(), "reprotect"),
-                        FailoverSpecBuilder.builder()
-                                .protectionGroup(id.name())
-                                .targetCluster(active)
-                                .reason(reason)
-                                .reprotect(new FailoverSpec.Reprotect(ids))
-                                .build(),
-                        clusters.settings());
-        return follow(terminal, location, failover);
+  @Override
+  public Integer call() {
+    Terminal terminal = clusters.terminal();
+    GroupName id = GroupName.of(name, clusters.namespace());
+    Site site = site(id);
+    Group group = Groups.read(site, id);
+    String active = group.activeSite();
+    if (active == null) {
+      throw new Failure(
+          Failure.Kind.REFUSED,
+          id
+              + " has no active site, so pgctl cannot tell which data to keep. For details, run: pgctl status");
     }
-
-    /** Picks the newest epoch, because a site that has just returned may report a stale status. */
-    private Site site(GroupName id) {
-        return clusters.workloads().stream()
-                .flatMap(
-                        site -> Groups.find(site, id).map(group -> Map.entry(site, group)).stream())
-                .max(Comparator.comparingLong(observed -> observed.getValue().epoch()))
-                .map(Map.Entry::getKey)
-                .orElseThrow(
-                        () ->
-                                new Failure(
-                                        Failure.Kind.NOT_FOUND,
-                                        Groups.notFoundMessage(clusters, id)));
+    if (!group.reason("Reprotecting").equals("StandAlone") && !group.replicasDiffer()) {
+      terminal.success(
+          "Nothing to repair: no replica of " + id + " is StandAlone or waits for an approval");
+      return 0;
     }
-
-    private static Map<String, DivergedData> diverged(Group group) {
-        Map<String, DivergedData> byVm = new LinkedHashMap<>();
-        for (JsonNode vm : group.resource().at("/status/virtualMachines")) {
-            if (vm.hasNonNull("divergence")) {
-                byVm.put(
-                        vm.path("name").asText(),
-                        ResourceJson.read("divergence", vm.get("divergence"), DivergedData.class));
-            }
-        }
-        return byVm;
+    Map<String, DivergedData> diverged = diverged(group);
+    if (!diverged.isEmpty() && !isApproved(terminal, group, active, diverged)) {
+      return Outcome.REFUSED.code();
     }
+    List<String> ids =
+        diverged.values().stream().flatMap(data -> data.ids().stream()).distinct().toList();
+    FailoverLocation location = FailoverLocation.of(site, group);
+    String failover =
+        location.create(
+            UserRequests.generateName(id.name(), "reprotect"),
+            FailoverSpecBuilder.builder()
+                .protectionGroup(id.name())
+                .targetCluster(active)
+                .reason(reason)
+                .reprotect(new FailoverSpec.Reprotect(ids))
+                .build(),
+            clusters.settings());
+    return follow(terminal, location, failover);
+  }
 
-    private boolean isApproved(
-            Terminal terminal, Group group, String active, Map<String, DivergedData> diverged) {
-        GroupName id = group.groupName();
-        boolean differ = group.replicasDiffer();
-        terminal.warning(
-                differ
-                        ? "Replicas of %s differ from the disks that the VMs use. If those are corrupt, these are the only good copies"
-                                .formatted(id)
-                        : "Split brain in %s: these VMs have data that %s, the active site, does not have"
-                                .formatted(id, active));
-        diverged.forEach(
-                (vm, data) ->
-                        terminal.println(
-                                "  " + vm + ": " + (differ ? amount(data) : described(data))));
-        terminal.println(
-                "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain %s)."
-                        .formatted(differ ? "ReplicasDiffer" : "Diverged"));
-        if (!discard) {
-            terminal.error(
-                    "pgctl: nothing was changed. To discard this data, run: pgctl reprotect %s -n %s --discard"
-                            .formatted(id.name(), id.namespace()));
-            return false;
-        }
-        boolean approved = yes || acceptLoss;
-        if (!approved && !terminal.interactive()) {
-            terminal.confirmationRequired("--yes");
-            return false;
-        }
-        return approved || terminal.confirm("Discard this data permanently?");
-    }
+  /** Picks the newest epoch, because a site that has just returned may report a stale status. */
+  private Site site(GroupName id) {
+    return clusters.workloads().stream()
+        .flatMap(site -> Groups.find(site, id).map(group -> Map.entry(site, group)).stream())
+        .max(Comparator.comparingLong(observed -> observed.getValue().epoch()))
+        .map(Map.Entry::getKey)
+        .orElseThrow(
+            () -> new Failure(Failure.Kind.NOT_FOUND, Groups.notFoundMessage(clusters, id)));
+  }
 
-    private static String amount(DivergedData data) {
-        Long bytes = data.bytes();
-        return (bytes == null ? "an unknown amount" : DataLossText.bytes(bytes))
-                + " on "
-                + String.join(", ", data.nodes());
+  private static Map<String, DivergedData> diverged(Group group) {
+    Map<String, DivergedData> byVm = new LinkedHashMap<>();
+    for (JsonNode vm : group.resource().at("/status/virtualMachines")) {
+      if (vm.hasNonNull("divergence")) {
+        byVm.put(
+            vm.path("name").asText(),
+            ResourceJson.read("divergence", vm.get("divergence"), DivergedData.class));
+      }
     }
+    return byVm;
+  }
 
-    static String described(DivergedData data) {
-        return "%s, written after %s%s"
-                .formatted(
-                        amount(data),
-                        data.since() == null ? "the replicas were last connected" : data.since(),
-                        data.until() == null
-                                ? "; the VM is still running there"
-                                : " and before " + data.until());
+  private boolean isApproved(
+      Terminal terminal, Group group, String active, Map<String, DivergedData> diverged) {
+    GroupName id = group.groupName();
+    boolean differ = group.replicasDiffer();
+    terminal.warning(
+        differ
+            ? "Replicas of %s differ from the disks that the VMs use. If those are corrupt, these are the only good copies"
+                .formatted(id)
+            : "Split brain in %s: these VMs have data that %s, the active site, does not have"
+                .formatted(id, active));
+    diverged.forEach(
+        (vm, data) ->
+            terminal.println("  " + vm + ": " + (differ ? amount(data) : described(data))));
+    terminal.println(
+        "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain %s)."
+            .formatted(differ ? "ReplicasDiffer" : "Diverged"));
+    if (!discard) {
+      terminal.error(
+          "pgctl: nothing was changed. To discard this data, run: pgctl reprotect %s -n %s --discard"
+              .formatted(id.name(), id.namespace()));
+      return false;
     }
+    boolean approved = yes || acceptLoss;
+    if (!approved && !terminal.interactive()) {
+      terminal.confirmationRequired("--yes");
+      return false;
+    }
+    return approved || terminal.confirm("Discard this data permanently?");
+  }
 
-    private int follow(Terminal terminal, FailoverLocation location, String failover) {
-        Optional<FailoverStatus> end;
-        try (ProgressPrinter printer = new ProgressPrinter(terminal, "repairing the replicas")) {
-            end =
-                    location.watch(failover)
-                            .untilEnd(_ -> {}, printer::update, Duration.ofSeconds(timeout));
-        }
-        if (end.isEmpty()) {
-            terminal.failure(
-                    "Timed out after %d s, but the repair continues. To check on it, run: pgctl status"
-                            .formatted(timeout));
-            return Outcome.TIMED_OUT.code();
-        }
-        String message = Objects.requireNonNullElse(end.get().message(), "");
-        if (!Outcome.isCompleted(end.get())) {
-            terminal.failure(message);
-            return Outcome.REFUSED.code();
-        }
-        terminal.success(message);
-        return 0;
+  private static String amount(DivergedData data) {
+    Long bytes = data.bytes();
+    return (bytes == null ? "an unknown amount" : DataLossText.bytes(bytes))
+        + " on "
+        + String.join(", ", data.nodes());
+  }
+
+  static String described(DivergedData data) {
+    return "%s, written after %s%s"
+        .formatted(
+            amount(data),
+            data.since() == null ? "the replicas were last connected" : data.since(),
+            data.until() == null
+                ? "; the VM is still running there"
+                : " and before " + data.until());
+  }
+
+  private int follow(Terminal terminal, FailoverLocation location, String failover) {
+    Optional<FailoverStatus> end;
+    try (ProgressPrinter printer = new ProgressPrinter(terminal, "repairing the replicas")) {
+      end =
+          location.watch(failover).untilEnd(_ -> {}, printer::update, Duration.ofSeconds(timeout));
     }
+    if (end.isEmpty()) {
+      terminal.failure(
+          "Timed out after %d s, but the repair continues. To check on it, run: pgctl status"
+              .formatted(timeout));
+      return Outcome.TIMED_OUT.code();
+    }
+    String message = Objects.requireNonNullElse(end.get().message(), "");
+    if (!Outcome.isCompleted(end.get())) {
+      terminal.failure(message);
+      return Outcome.REFUSED.code();
+    }
+    terminal.success(message);
+    return 0;
+  }
 }

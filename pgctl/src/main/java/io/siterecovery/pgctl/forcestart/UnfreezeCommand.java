@@ -34,210 +34,198 @@ import picocli.CommandLine.Option;
 
 /** {@code pgctl unfreeze}: returns frozen groups to the control plane. */
 @Command(
-        name = "unfreeze",
-        description = {
-            "Return Frozen groups to the control plane after force-start or a restore of the quorum cluster.",
-            "The site whose VMs have the newest fencing token becomes the active site, and the other site is fenced."
-        })
+    name = "unfreeze",
+    description = {
+      "Return Frozen groups to the control plane after force-start or a restore of the quorum cluster.",
+      "The site whose VMs have the newest fencing token becomes the active site, and the other site is fenced."
+    })
 public final class UnfreezeCommand implements Callable<Integer> {
 
-    /**
-     * @param name the deployment's name for the site
-     */
-    private record Step(Adoption adoption, Site site, String name, JsonNode ownership) {
-        Group group() {
-            return adoption.at().group();
-        }
+  /**
+   * @param name the deployment's name for the site
+   */
+  private record Step(Adoption adoption, Site site, String name, JsonNode ownership) {
+    Group group() {
+      return adoption.at().group();
     }
+  }
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Skip the confirmation prompt.")
-    private boolean yes;
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Skip the confirmation prompt.")
+  private boolean yes;
 
-    @Option(names = "--accept-loss", description = "Same as --yes.")
-    private boolean acceptLoss;
+  @Option(names = "--accept-loss", description = "Same as --yes.")
+  private boolean acceptLoss;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Seconds.class,
-            description = "How long to wait for the control plane (default: 90).")
-    private int timeout = 90;
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description = "How long to wait for the control plane (default: 90).")
+  private int timeout = 90;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Override
-    public Integer call() {
-        Terminal terminal = clusters.terminal();
-        Site quorum =
-                clusters.site(Site.Role.QUORUM)
-                        .orElseThrow(
-                                () ->
-                                        Failure.configuration(
-                                                "unfreeze requires the quorum cluster. Register it with pgctl config add-cluster --role quorum"));
-        clusters.useShortTimeout();
-        Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
-        for (ClusterReply reply : overview.replies()) {
-            // A site that rejects pgctl's credential is still up, and may have a newer token.
-            if (reply.failure()
-                    .filter(why -> reply.site() == quorum || why.kind() != Failure.Kind.UNREACHABLE)
-                    .isPresent()) {
-                throw new Failure(
-                        Failure.Kind.REFUSED,
-                        "nothing was changed: " + reply.failure().get().sentence());
-            }
-        }
-        List<Step> steps = new ArrayList<>();
-        boolean complete = true;
-        for (Map<Site, GroupAtSite> sites : frozen(overview)) {
-            Group group = sites.values().iterator().next().group();
-            Optional<Step> step =
-                    Adoption.of(List.copyOf(sites.values()))
-                            .flatMap(adoption -> step(adoption, sites, overview, quorum));
-            if (step.isEmpty()) {
-                terminal.failure(
-                        group.id()
-                                + ": cannot determine the active site. Power off one site, or run: pgctl explain Frozen");
-                complete = false;
-            }
-            step.filter(one -> one.adoption().isAheadOf(one.ownership())).ifPresent(steps::add);
-        }
-        if (steps.isEmpty()) {
-            if (complete) {
-                terminal.success("No groups are frozen");
-            }
-            return complete ? 0 : ExitCodes.FAILED;
-        }
-        return isConfirmed(steps, overview) && adopt(steps, quorum) && complete
-                ? 0
-                : ExitCodes.FAILED;
+  @Override
+  public Integer call() {
+    Terminal terminal = clusters.terminal();
+    Site quorum =
+        clusters
+            .site(Site.Role.QUORUM)
+            .orElseThrow(
+                () ->
+                    Failure.configuration(
+                        "unfreeze requires the quorum cluster. Register it with pgctl config add-cluster --role quorum"));
+    clusters.useShortTimeout();
+    Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
+    for (ClusterReply reply : overview.replies()) {
+      // A site that rejects pgctl's credential is still up, and may have a newer token.
+      if (reply
+          .failure()
+          .filter(why -> reply.site() == quorum || why.kind() != Failure.Kind.UNREACHABLE)
+          .isPresent()) {
+        throw new Failure(
+            Failure.Kind.REFUSED, "nothing was changed: " + reply.failure().get().sentence());
+      }
     }
-
-    /** Each group that is frozen, or will be once the control plane sees its tokens. */
-    private static List<Map<Site, GroupAtSite>> frozen(Overview overview) {
-        Map<String, Map<Site, GroupAtSite>> groups = new TreeMap<>();
-        for (ClusterReply reply : overview.replies()) {
-            if (!reply.groups().isEmpty()) {
-                GroupAtSite.read(reply.site().api(), reply.groups())
-                        .forEach(
-                                at ->
-                                        groups.computeIfAbsent(
-                                                        at.group().id(), _ -> new LinkedHashMap<>())
-                                                .put(reply.site(), at));
-            }
-        }
-        return groups.values().stream()
-                .filter(
-                        sites ->
-                                sites.values().stream()
-                                        .anyMatch(
-                                                at ->
-                                                        FrozenGroups.isFrozen(at.group())
-                                                                || at.group().names().stream()
-                                                                        .anyMatch(at::isForced)))
-                .toList();
+    List<Step> steps = new ArrayList<>();
+    boolean complete = true;
+    for (Map<Site, GroupAtSite> sites : frozen(overview)) {
+      Group group = sites.values().iterator().next().group();
+      Optional<Step> step =
+          Adoption.of(List.copyOf(sites.values()))
+              .flatMap(adoption -> step(adoption, sites, overview, quorum));
+      if (step.isEmpty()) {
+        terminal.failure(
+            group.id()
+                + ": cannot determine the active site. Power off one site, or run: pgctl explain Frozen");
+        complete = false;
+      }
+      step.filter(one -> one.adoption().isAheadOf(one.ownership())).ifPresent(steps::add);
     }
-
-    private static Optional<Step> step(
-            Adoption adoption, Map<Site, GroupAtSite> sites, Overview overview, Site quorum) {
-        Group group = adoption.at().group();
-        Site site =
-                sites.keySet().stream()
-                        .filter(one -> one.name().equals(group.cluster()))
-                        .findFirst()
-                        .orElseThrow();
-        // Users can edit a token, so it must never select another deployment's GroupOwnership.
-        return overview.zone(group)
-                .filter(zone -> zone.deployment().equals(adoption.token().deployment()))
-                .map(
-                        zone ->
-                                quorum.api()
-                                        .get(
-                                                ApiServer.path(
-                                                        ResourceKind.GROUP_OWNERSHIP,
-                                                        zone.namespace(),
-                                                        adoption.token().group())))
-                .map(
-                        ownership ->
-                                new Step(adoption, site, overview.nameFor(group, site), ownership));
+    if (steps.isEmpty()) {
+      if (complete) {
+        terminal.success("No groups are frozen");
+      }
+      return complete ? 0 : ExitCodes.FAILED;
     }
+    return isConfirmed(steps, overview) && adopt(steps, quorum) && complete ? 0 : ExitCodes.FAILED;
+  }
 
-    private boolean isConfirmed(List<Step> steps, Overview overview) {
-        Terminal terminal = clusters.terminal();
-        Table table = new Table("GROUP", "ACTIVE SITE", "NOT RECOVERED");
-        for (Step step : steps) {
-            List<String> left = step.adoption().notRecovered();
-            table.row(
-                    step.group().id(),
-                    step.name(),
-                    left.isEmpty() ? "-" : UserText.names(left, vm -> vm));
-        }
-        table.lines().forEach(terminal::println);
-        terminal.println("The VMs of these groups will be stopped and fenced at the other site.");
-        overview.replies().stream()
-                .filter(reply -> reply.failure().isPresent())
-                .forEach(
-                        reply ->
-                                terminal.warning(
-                                        reply.site().name()
-                                                + " is unreachable. Continue only if it is off."));
-        boolean approved = yes || acceptLoss;
-        if (!approved && !terminal.interactive()) {
-            terminal.confirmationRequired("--yes");
-        }
-        return approved
-                || terminal.confirm("Unfreeze " + UserText.count(steps.size(), "group") + "?");
+  /** Each group that is frozen, or will be once the control plane sees its tokens. */
+  private static List<Map<Site, GroupAtSite>> frozen(Overview overview) {
+    Map<String, Map<Site, GroupAtSite>> groups = new TreeMap<>();
+    for (ClusterReply reply : overview.replies()) {
+      if (!reply.groups().isEmpty()) {
+        GroupAtSite.read(reply.site().api(), reply.groups())
+            .forEach(
+                at ->
+                    groups
+                        .computeIfAbsent(at.group().id(), _ -> new LinkedHashMap<>())
+                        .put(reply.site(), at));
+      }
     }
+    return groups.values().stream()
+        .filter(
+            sites ->
+                sites.values().stream()
+                    .anyMatch(
+                        at ->
+                            FrozenGroups.isFrozen(at.group())
+                                || at.group().names().stream().anyMatch(at::isForced)))
+        .toList();
+  }
 
-    private boolean adopt(List<Step> steps, Site quorum) {
-        for (Step step : steps) {
-            // The resourceVersion makes this write fail if the GroupOwnership changed since it was
-            // read.
-            ObjectNode ownership = step.ownership().deepCopy();
-            step.adoption().applyTo(ownership, step.name());
-            quorum.api()
-                    .replace(
-                            ApiServer.path(
-                                    ResourceKind.GROUP_OWNERSHIP,
-                                    ownership.at("/metadata/namespace").asText(),
-                                    step.adoption().token().group()),
-                            ownership);
-        }
-        List<Boolean> adopted =
-                Parallel.run(
-                        steps.stream()
-                                .<Callable<Boolean>>map(step -> () -> isAdopted(step))
-                                .toList());
-        clusters.terminal().println("  Next:  pgctl status");
-        return !adopted.contains(false);
-    }
+  private static Optional<Step> step(
+      Adoption adoption, Map<Site, GroupAtSite> sites, Overview overview, Site quorum) {
+    Group group = adoption.at().group();
+    Site site =
+        sites.keySet().stream()
+            .filter(one -> one.name().equals(group.cluster()))
+            .findFirst()
+            .orElseThrow();
+    // Users can edit a token, so it must never select another deployment's GroupOwnership.
+    return overview
+        .zone(group)
+        .filter(zone -> zone.deployment().equals(adoption.token().deployment()))
+        .map(
+            zone ->
+                quorum
+                    .api()
+                    .get(
+                        ApiServer.path(
+                            ResourceKind.GROUP_OWNERSHIP,
+                            zone.namespace(),
+                            adoption.token().group())))
+        .map(ownership -> new Step(adoption, site, overview.nameFor(group, site), ownership));
+  }
 
-    private boolean isAdopted(Step step) {
-        Group group = step.group();
-        boolean adopted =
-                new ObjectWatch(
-                                step.site().api(),
-                                ResourceKind.PROTECTION_GROUP,
-                                group.namespace(),
-                                group.name())
-                        .until(
-                                now ->
-                                        new Group(group.cluster(), now).epoch()
-                                                > step.adoption().token().epoch(),
-                                _ -> {},
-                                Duration.ofSeconds(timeout))
-                        .isPresent();
-        if (adopted) {
-            clusters.terminal().success(group.id() + " is active on " + step.name());
-        } else {
-            clusters.terminal()
-                    .failure(
-                            group.id()
-                                    + " is recorded as active on "
-                                    + step.name()
-                                    + ", but the control plane has not confirmed that yet");
-        }
-        return adopted;
+  private boolean isConfirmed(List<Step> steps, Overview overview) {
+    Terminal terminal = clusters.terminal();
+    Table table = new Table("GROUP", "ACTIVE SITE", "NOT RECOVERED");
+    for (Step step : steps) {
+      List<String> left = step.adoption().notRecovered();
+      table.row(
+          step.group().id(), step.name(), left.isEmpty() ? "-" : UserText.names(left, vm -> vm));
     }
+    table.lines().forEach(terminal::println);
+    terminal.println("The VMs of these groups will be stopped and fenced at the other site.");
+    overview.replies().stream()
+        .filter(reply -> reply.failure().isPresent())
+        .forEach(
+            reply ->
+                terminal.warning(
+                    reply.site().name() + " is unreachable. Continue only if it is off."));
+    boolean approved = yes || acceptLoss;
+    if (!approved && !terminal.interactive()) {
+      terminal.confirmationRequired("--yes");
+    }
+    return approved || terminal.confirm("Unfreeze " + UserText.count(steps.size(), "group") + "?");
+  }
+
+  private boolean adopt(List<Step> steps, Site quorum) {
+    for (Step step : steps) {
+      // The resourceVersion makes this write fail if the GroupOwnership changed since it was
+      // read.
+      ObjectNode ownership = step.ownership().deepCopy();
+      step.adoption().applyTo(ownership, step.name());
+      quorum
+          .api()
+          .replace(
+              ApiServer.path(
+                  ResourceKind.GROUP_OWNERSHIP,
+                  ownership.at("/metadata/namespace").asText(),
+                  step.adoption().token().group()),
+              ownership);
+    }
+    List<Boolean> adopted =
+        Parallel.run(steps.stream().<Callable<Boolean>>map(step -> () -> isAdopted(step)).toList());
+    clusters.terminal().println("  Next:  pgctl status");
+    return !adopted.contains(false);
+  }
+
+  private boolean isAdopted(Step step) {
+    Group group = step.group();
+    boolean adopted =
+        new ObjectWatch(
+                step.site().api(), ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+            .until(
+                now -> new Group(group.cluster(), now).epoch() > step.adoption().token().epoch(),
+                _ -> {},
+                Duration.ofSeconds(timeout))
+            .isPresent();
+    if (adopted) {
+      clusters.terminal().success(group.id() + " is active on " + step.name());
+    } else {
+      clusters
+          .terminal()
+          .failure(
+              group.id()
+                  + " is recorded as active on "
+                  + step.name()
+                  + ", but the control plane has not confirmed that yet");
+    }
+    return adopted;
+  }
 }

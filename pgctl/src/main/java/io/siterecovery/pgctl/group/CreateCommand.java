@@ -30,118 +30,103 @@ import picocli.CommandLine.Parameters;
 
 /** {@code pgctl create protectiongroup}: creates a group and waits until it is synced. */
 @Command(
-        name = "create",
-        description = "Create a protection group and wait until it is validated and synced.")
+    name = "create",
+    description = "Create a protection group and wait until it is validated and synced.")
 public final class CreateCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "protectiongroup",
-            description = "Resource type: protectiongroup or pg.")
-    GroupKind kind = GroupKind.PG;
+  @Parameters(
+      index = "0",
+      paramLabel = "protectiongroup",
+      description = "Resource type: protectiongroup or pg.")
+  GroupKind kind = GroupKind.PG;
 
-    @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the new group.")
-    private String name = "";
+  @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the new group.")
+  private String name = "";
 
-    @Option(
-            names = "--vm",
-            paramLabel = "VM",
-            required = true,
-            description = "VM to include in the group. Repeat for each VM.")
-    private List<String> vms = new ArrayList<>();
+  @Option(
+      names = "--vm",
+      paramLabel = "VM",
+      required = true,
+      description = "VM to include in the group. Repeat for each VM.")
+  private List<String> vms = new ArrayList<>();
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Seconds.class,
-            description = "How long to wait for validation and sync (default: 60).")
-    private int timeout = 60;
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description = "How long to wait for validation and sync (default: 60).")
+  private int timeout = 60;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Override
-    public Integer call() {
-        String namespace = clusters.namespace();
-        ApiServer api = clusters.workloads().getFirst().api();
-        Terminal terminal = clusters.terminal();
-        terminal.step("Creating Protection Group: " + name);
-        api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest(namespace));
-        Optional<JsonNode> checked;
-        try (ProgressPrinter printer =
-                new ProgressPrinter(terminal, "validating the VMs and their disks")) {
-            checked =
-                    new ObjectWatch(api, ResourceKind.PROTECTION_GROUP, namespace, name)
-                            .until(
-                                    resource -> {
-                                        Group observed = new Group(api.name(), resource);
-                                        printer.update(message(observed, Group.SYNCED));
-                                        return observed.is(Group.INVALID)
-                                                || observed.is(Group.SYNCED);
-                                    },
-                                    printer::update,
-                                    Duration.ofSeconds(timeout));
-        }
-        if (checked.isEmpty()) {
-            terminal.failure(
-                    "The group was created, but was not validated and synced within "
-                            + timeout
-                            + " s");
-            terminal.println(
-                    "  Check its status:  pgctl validate protectiongroup "
-                            + name
-                            + " -n "
-                            + namespace);
-            return ExitCodes.FAILED;
-        }
-        Group group = new Group(api.name(), checked.get());
-        if (group.is(Group.INVALID)) {
-            terminal.failure(
-                    "The group was created, but its VMs are not protected. Validation failed: "
-                            + message(group, Group.INVALID));
-            terminal.println("  It is revalidated automatically once this is fixed.");
-            return ExitCodes.FAILED;
-        }
-        terminal.success(
-                UserText.count(vms.size(), "VM") + " protected: " + message(group, Group.SYNCED));
-        terminal.println(
-                "  Check failover readiness:  pgctl failover "
-                        + name
-                        + " -n "
-                        + namespace
-                        + " --dry-run");
-        return 0;
+  @Override
+  public Integer call() {
+    String namespace = clusters.namespace();
+    ApiServer api = clusters.workloads().getFirst().api();
+    Terminal terminal = clusters.terminal();
+    terminal.step("Creating Protection Group: " + name);
+    api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest(namespace));
+    Optional<JsonNode> checked;
+    try (ProgressPrinter printer =
+        new ProgressPrinter(terminal, "validating the VMs and their disks")) {
+      checked =
+          new ObjectWatch(api, ResourceKind.PROTECTION_GROUP, namespace, name)
+              .until(
+                  resource -> {
+                    Group observed = new Group(api.name(), resource);
+                    printer.update(message(observed, Group.SYNCED));
+                    return observed.is(Group.INVALID) || observed.is(Group.SYNCED);
+                  },
+                  printer::update,
+                  Duration.ofSeconds(timeout));
     }
-
-    private static String message(Group group, String condition) {
-        return group.condition(condition)
-                .map(Condition::message)
-                .filter(message -> !message.isEmpty())
-                .orElse("validating the VMs and their disks");
+    if (checked.isEmpty()) {
+      terminal.failure(
+          "The group was created, but was not validated and synced within " + timeout + " s");
+      terminal.println(
+          "  Check its status:  pgctl validate protectiongroup " + name + " -n " + namespace);
+      return ExitCodes.FAILED;
     }
-
-    private ObjectNode manifest(String namespace) {
-        if (vms.stream().distinct().count() < vms.size()) {
-            throw Failure.configuration(
-                    "--vm lists the same VM more than once. Remove the duplicate");
-        }
-        ObjectNode group = ResourceJson.mapper().createObjectNode();
-        group.put("apiVersion", ResourceKind.PROTECTION_GROUP.apiVersion());
-        group.put("kind", ResourceKind.PROTECTION_GROUP.kind());
-        group.putObject("metadata").put("name", name).put("namespace", namespace);
-        group.set(
-                "spec",
-                ResourceJson.write(
-                        ProtectionGroupSpecBuilder.builder()
-                                .virtualMachines(
-                                        vms.stream()
-                                                .map(
-                                                        vm ->
-                                                                ProtectionGroupSpecMemberBuilder
-                                                                        .builder()
-                                                                        .name(vm)
-                                                                        .build())
-                                                .toList())
-                                .build()));
-        return group;
+    Group group = new Group(api.name(), checked.get());
+    if (group.is(Group.INVALID)) {
+      terminal.failure(
+          "The group was created, but its VMs are not protected. Validation failed: "
+              + message(group, Group.INVALID));
+      terminal.println("  It is revalidated automatically once this is fixed.");
+      return ExitCodes.FAILED;
     }
+    terminal.success(
+        UserText.count(vms.size(), "VM") + " protected: " + message(group, Group.SYNCED));
+    terminal.println(
+        "  Check failover readiness:  pgctl failover " + name + " -n " + namespace + " --dry-run");
+    return 0;
+  }
+
+  private static String message(Group group, String condition) {
+    return group
+        .condition(condition)
+        .map(Condition::message)
+        .filter(message -> !message.isEmpty())
+        .orElse("validating the VMs and their disks");
+  }
+
+  private ObjectNode manifest(String namespace) {
+    if (vms.stream().distinct().count() < vms.size()) {
+      throw Failure.configuration("--vm lists the same VM more than once. Remove the duplicate");
+    }
+    ObjectNode group = ResourceJson.mapper().createObjectNode();
+    group.put("apiVersion", ResourceKind.PROTECTION_GROUP.apiVersion());
+    group.put("kind", ResourceKind.PROTECTION_GROUP.kind());
+    group.putObject("metadata").put("name", name).put("namespace", namespace);
+    group.set(
+        "spec",
+        ResourceJson.write(
+            ProtectionGroupSpecBuilder.builder()
+                .virtualMachines(
+                    vms.stream()
+                        .map(vm -> ProtectionGroupSpecMemberBuilder.builder().name(vm).build())
+                        .toList())
+                .build()));
+    return group;
+  }
 }

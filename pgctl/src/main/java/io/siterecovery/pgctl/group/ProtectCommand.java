@@ -29,135 +29,130 @@ import picocli.CommandLine.Parameters;
 
 /** {@code pgctl protect}: replicates the disks of a VM with the DRBD Operator. */
 @Command(
-        name = "protect",
-        description = {
-            "Replicate a VM's disks with the DRBD Operator. The VM restarts once.",
-            "For VMs on LINSTOR volumes, skip this step and run pgctl create protectiongroup."
-        })
+    name = "protect",
+    description = {
+      "Replicate a VM's disks with the DRBD Operator. The VM restarts once.",
+      "For VMs on LINSTOR volumes, skip this step and run pgctl create protectiongroup."
+    })
 public final class ProtectCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "VM", description = "Name of the VM.")
-    private String vm = "";
+  @Parameters(index = "0", paramLabel = "VM", description = "Name of the VM.")
+  private String vm = "";
 
-    @Option(
-            names = "--no-wait",
-            description = "Create the request and return without waiting for it.")
-    private boolean noWait;
+  @Option(
+      names = "--no-wait",
+      description = "Create the request and return without waiting for it.")
+  private boolean noWait;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Seconds.class,
-            description = "How long to wait. The request continues after a timeout.")
-    private @Nullable Integer timeout;
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description = "How long to wait. The request continues after a timeout.")
+  private @Nullable Integer timeout;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Option(
-            names = "--deployment",
-            paramLabel = "NAME",
-            description = "Deployment to use if several manage the VM's namespace.")
-    void deployment(String name) {
-        clusters.deployment = name;
+  @Option(
+      names = "--deployment",
+      paramLabel = "NAME",
+      description = "Deployment to use if several manage the VM's namespace.")
+  void deployment(String name) {
+    clusters.deployment = name;
+  }
+
+  @Override
+  public Integer call() {
+    Terminal terminal = clusters.terminal();
+    String namespace = clusters.namespace();
+    ApiServer api = clusters.site(Role.QUORUM).orElse(clusters.sites().getFirst()).api();
+    Zone zone = zone(api, namespace);
+    terminal.println("Deployment: " + zone.deployment());
+    String name = "protect-" + ApiServer.segment("VM name", vm);
+    String resource = " protect " + name + " -n " + zone.namespace();
+    try {
+      api.create(
+          ApiServer.path(ResourceKind.PROTECTION_REQUEST, zone.namespace()),
+          manifest(name, namespace, zone));
+      terminal.println("Requested protection for " + namespace + "/" + vm);
+    } catch (Failure e) {
+      if (e.kind() != Failure.Kind.ALREADY_EXISTS) {
+        throw e;
+      }
+      terminal.println("Protection for " + namespace + "/" + vm + " was already requested");
     }
-
-    @Override
-    public Integer call() {
-        Terminal terminal = clusters.terminal();
-        String namespace = clusters.namespace();
-        ApiServer api = clusters.site(Role.QUORUM).orElse(clusters.sites().getFirst()).api();
-        Zone zone = zone(api, namespace);
-        terminal.println("Deployment: " + zone.deployment());
-        String name = "protect-" + ApiServer.segment("VM name", vm);
-        String resource = " protect " + name + " -n " + zone.namespace();
-        try {
-            api.create(
-                    ApiServer.path(ResourceKind.PROTECTION_REQUEST, zone.namespace()),
-                    manifest(name, namespace, zone));
-            terminal.println("Requested protection for " + namespace + "/" + vm);
-        } catch (Failure e) {
-            if (e.kind() != Failure.Kind.ALREADY_EXISTS) {
-                throw e;
-            }
-            terminal.println("Protection for " + namespace + "/" + vm + " was already requested");
-        }
-        if (noWait) {
-            terminal.println(
-                    "  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
-            return 0;
-        }
-        Optional<ProtectionRequestStatus> end;
-        try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
-            end =
-                    new ObjectWatch(api, ResourceKind.PROTECTION_REQUEST, zone.namespace(), name)
-                            .follow(printer, timeout, observed -> show(printer, status(observed)))
-                            .map(ProtectCommand::status);
-        }
-        if (end.isEmpty()) {
-            terminal.failure("Timed out waiting, but the protection request continues");
-            terminal.println(
-                    "  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
-            return Outcome.TIMED_OUT.code();
-        }
-        String message = Objects.requireNonNullElse(end.get().message(), "");
-        if ("Failed".equals(end.get().phase())) {
-            terminal.failure(message);
-            terminal.println(
-                    "  Delete the request:  "
-                            + clusters.kubectl(api.name())
-                            + " delete"
-                            + resource);
-            return ExitCodes.FAILED;
-        }
-        terminal.success(message);
-        terminal.println(
-                "  Next:  pgctl create protectiongroup <group> --vm " + vm + " -n " + namespace);
-        return 0;
+    if (noWait) {
+      terminal.println("  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
+      return 0;
     }
-
-    /** The deployment that the VM's namespace belongs to. */
-    private Zone zone(ApiServer api, String namespace) {
-        Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, api, namespace);
-        if (zone.filter(Zone::usesOperator).isPresent()) {
-            return zone.get();
-        }
-        throw new Failure(
-                Failure.Kind.REFUSED,
-                zone.isEmpty()
-                        ? "no deployment on " + api.name() + " manages namespace " + namespace
-                        : "VMs in namespace "
-                                + namespace
-                                + " use LINSTOR volumes, which are already replicated."
-                                + " To protect the VM, run: pgctl create protectiongroup <group> --vm "
-                                + vm
-                                + " -n "
-                                + namespace);
+    Optional<ProtectionRequestStatus> end;
+    try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
+      end =
+          new ObjectWatch(api, ResourceKind.PROTECTION_REQUEST, zone.namespace(), name)
+              .follow(printer, timeout, observed -> show(printer, status(observed)))
+              .map(ProtectCommand::status);
     }
-
-    private ObjectNode manifest(String name, String namespace, Zone zone) {
-        ObjectNode manifest = JsonNodeFactory.instance.objectNode();
-        manifest.put("apiVersion", ResourceKind.PROTECTION_REQUEST.apiVersion());
-        manifest.put("kind", ResourceKind.PROTECTION_REQUEST.kind());
-        manifest.putObject("metadata").put("name", name);
-        return manifest.set("spec", spec(vm, namespace, zone));
+    if (end.isEmpty()) {
+      terminal.failure("Timed out waiting, but the protection request continues");
+      terminal.println("  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
+      return Outcome.TIMED_OUT.code();
     }
-
-    public static ObjectNode spec(String vm, String namespace, Zone zone) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("vmName", vm)
-                .put("vmNamespace", namespace)
-                .put("sourceCluster", zone.primary());
+    String message = Objects.requireNonNullElse(end.get().message(), "");
+    if ("Failed".equals(end.get().phase())) {
+      terminal.failure(message);
+      terminal.println(
+          "  Delete the request:  " + clusters.kubectl(api.name()) + " delete" + resource);
+      return ExitCodes.FAILED;
     }
+    terminal.success(message);
+    terminal.println(
+        "  Next:  pgctl create protectiongroup <group> --vm " + vm + " -n " + namespace);
+    return 0;
+  }
 
-    /** Returns whether the request has finished. */
-    private static boolean show(ProgressPrinter printer, ProtectionRequestStatus status) {
-        boolean finished = "Protected".equals(status.phase()) || "Failed".equals(status.phase());
-        printer.phase(finished ? null : status.phase(), status.message());
-        return finished;
+  /** The deployment that the VM's namespace belongs to. */
+  private Zone zone(ApiServer api, String namespace) {
+    Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, api, namespace);
+    if (zone.filter(Zone::usesOperator).isPresent()) {
+      return zone.get();
     }
+    throw new Failure(
+        Failure.Kind.REFUSED,
+        zone.isEmpty()
+            ? "no deployment on " + api.name() + " manages namespace " + namespace
+            : "VMs in namespace "
+                + namespace
+                + " use LINSTOR volumes, which are already replicated."
+                + " To protect the VM, run: pgctl create protectiongroup <group> --vm "
+                + vm
+                + " -n "
+                + namespace);
+  }
 
-    private static ProtectionRequestStatus status(JsonNode request) {
-        return LenientRecords.status(request, ProtectionRequestStatus.class);
-    }
+  private ObjectNode manifest(String name, String namespace, Zone zone) {
+    ObjectNode manifest = JsonNodeFactory.instance.objectNode();
+    manifest.put("apiVersion", ResourceKind.PROTECTION_REQUEST.apiVersion());
+    manifest.put("kind", ResourceKind.PROTECTION_REQUEST.kind());
+    manifest.putObject("metadata").put("name", name);
+    return manifest.set("spec", spec(vm, namespace, zone));
+  }
+
+  public static ObjectNode spec(String vm, String namespace, Zone zone) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("vmName", vm)
+        .put("vmNamespace", namespace)
+        .put("sourceCluster", zone.primary());
+  }
+
+  /** Returns whether the request has finished. */
+  private static boolean show(ProgressPrinter printer, ProtectionRequestStatus status) {
+    boolean finished = "Protected".equals(status.phase()) || "Failed".equals(status.phase());
+    printer.phase(finished ? null : status.phase(), status.message());
+    return finished;
+  }
+
+  private static ProtectionRequestStatus status(JsonNode request) {
+    return LenientRecords.status(request, ProtectionRequestStatus.class);
+  }
 }

@@ -22,155 +22,149 @@ import picocli.CommandLine.Parameters;
 @Command(name = "validate", description = "Validate a group on both clusters.")
 public final class ValidateCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "protectiongroup",
-            description = "Resource type: protectiongroup or pg.")
-    GroupKind kind = GroupKind.PG;
+  @Parameters(
+      index = "0",
+      paramLabel = "protectiongroup",
+      description = "Resource type: protectiongroup or pg.")
+  GroupKind kind = GroupKind.PG;
 
-    @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the ProtectionGroup.")
-    private String group = "";
+  @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the ProtectionGroup.")
+  private String group = "";
 
-    @Mixin private final Connection clusters;
+  @Mixin private final Connection clusters;
 
-    public ValidateCommand() {
-        this(new Connection());
+  public ValidateCommand() {
+    this(new Connection());
+  }
+
+  ValidateCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
+
+  @Override
+  public Integer call() {
+    Terminal terminal = clusters.terminal();
+    GroupName name = GroupName.of(group, clusters.namespace());
+    terminal.step("Validating Protection Group: " + name.name());
+    boolean valid = true;
+    String ready = "";
+    List<Group> copies = new ArrayList<>();
+    for (Site site : clusters.workloads()) {
+      terminal.println(
+          (site.role() == Site.Role.GIVEN ? "" : site.role().title().toUpperCase(Locale.ROOT) + " ")
+              + "CLUSTER ("
+              + site.name()
+              + "):");
+      try {
+        Group observed = Groups.read(site, name);
+        copies.add(observed);
+        terminal.success("Protection Group exists");
+        valid &=
+            site.role() == Site.Role.DR
+                ? syncedResources(terminal, observed)
+                : members(terminal, observed);
+        if (!observed.readiness().equals("Ready")) {
+          ready = observed.condition(Group.READY).map(Condition::message).orElse("no status yet");
+        }
+      } catch (Failure e) {
+        valid = false;
+        terminal.failure(
+            e.kind() == Failure.Kind.NOT_FOUND
+                ? "Protection Group not found on this cluster"
+                : e.sentence());
+      }
     }
-
-    ValidateCommand(Connection clusters) {
-        this.clusters = clusters;
+    if (copies.isEmpty()) {
+      throw new Failure(Failure.Kind.NOT_FOUND, Groups.notFoundMessage(clusters, name));
     }
-
-    @Override
-    public Integer call() {
-        Terminal terminal = clusters.terminal();
-        GroupName name = GroupName.of(group, clusters.namespace());
-        terminal.step("Validating Protection Group: " + name.name());
-        boolean valid = true;
-        String ready = "";
-        List<Group> copies = new ArrayList<>();
-        for (Site site : clusters.workloads()) {
-            terminal.println(
-                    (site.role() == Site.Role.GIVEN
-                                    ? ""
-                                    : site.role().title().toUpperCase(Locale.ROOT) + " ")
-                            + "CLUSTER ("
-                            + site.name()
-                            + "):");
-            try {
-                Group observed = Groups.read(site, name);
-                copies.add(observed);
-                terminal.success("Protection Group exists");
-                valid &=
-                        site.role() == Site.Role.DR
-                                ? syncedResources(terminal, observed)
-                                : members(terminal, observed);
-                if (!observed.readiness().equals("Ready")) {
-                    ready =
-                            observed.condition(Group.READY)
-                                    .map(Condition::message)
-                                    .orElse("no status yet");
-                }
-            } catch (Failure e) {
-                valid = false;
-                terminal.failure(
-                        e.kind() == Failure.Kind.NOT_FOUND
-                                ? "Protection Group not found on this cluster"
-                                : e.sentence());
-            }
-        }
-        if (copies.isEmpty()) {
-            throw new Failure(Failure.Kind.NOT_FOUND, Groups.notFoundMessage(clusters, name));
-        }
-        emergency(
-                terminal,
-                copies.stream().filter(Group::isActiveHere).findFirst().orElse(copies.getFirst()));
-        if (valid && ready.isEmpty()) {
-            terminal.println(
-                    "OVERALL: " + terminal.green("✓") + " Configuration valid, ready for failover");
-            return 0;
-        }
-        terminal.sentence(
-                "OVERALL: " + terminal.red("✗") + " ",
-                "  ",
-                valid
-                        ? "Configuration valid, but not ready for failover: " + ready
-                        : "Not ready for failover");
-        return ExitCodes.FAILED;
+    emergency(
+        terminal,
+        copies.stream().filter(Group::isActiveHere).findFirst().orElse(copies.getFirst()));
+    if (valid && ready.isEmpty()) {
+      terminal.println(
+          "OVERALL: " + terminal.green("✓") + " Configuration valid, ready for failover");
+      return 0;
     }
+    terminal.sentence(
+        "OVERALL: " + terminal.red("✗") + " ",
+        "  ",
+        valid
+            ? "Configuration valid, but not ready for failover: " + ready
+            : "Not ready for failover");
+    return ExitCodes.FAILED;
+  }
 
-    /** Prints the impact of losing either site. OVERALL covers only a planned failover. */
-    private static void emergency(Terminal terminal, Group group) {
-        group.condition(Group.EMERGENCY)
-                .ifPresent(
-                        ready -> {
-                            terminal.println("EMERGENCY:");
-                            String line = ready.reason() + ": " + ready.message();
-                            switch (ready.reason()) {
-                                case "Unattended" -> terminal.success(line);
-                                case "NotRecoverable" -> terminal.failure(line);
-                                default -> terminal.warning(line);
-                            }
-                        });
-        if (group.isFalse(Group.STANDBY_LOSS)) {
-            group.condition(Group.STANDBY_LOSS)
-                    .ifPresent(why -> terminal.warning(why.reason() + ": " + why.message()));
-        }
+  /** Prints the impact of losing either site. OVERALL covers only a planned failover. */
+  private static void emergency(Terminal terminal, Group group) {
+    group
+        .condition(Group.EMERGENCY)
+        .ifPresent(
+            ready -> {
+              terminal.println("EMERGENCY:");
+              String line = ready.reason() + ": " + ready.message();
+              switch (ready.reason()) {
+                case "Unattended" -> terminal.success(line);
+                case "NotRecoverable" -> terminal.failure(line);
+                default -> terminal.warning(line);
+              }
+            });
+    if (group.isFalse(Group.STANDBY_LOSS)) {
+      group
+          .condition(Group.STANDBY_LOSS)
+          .ifPresent(why -> terminal.warning(why.reason() + ": " + why.message()));
     }
+  }
 
-    private static boolean members(Terminal terminal, Group group) {
-        boolean valid =
-                validation(
-                        terminal,
-                        group,
-                        "VMs exist and are valid",
-                        "PVCs are bound",
-                        "Geo-replication enabled (placementCount >= 2)");
-        boolean healthy = group.isReplicationHealthy();
-        check(terminal, healthy, "DRBD resources healthy");
-        if (!healthy) {
-            group.condition("ReplicationHealthy")
-                    .ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
-        }
-        return valid && healthy;
+  private static boolean members(Terminal terminal, Group group) {
+    boolean valid =
+        validation(
+            terminal,
+            group,
+            "VMs exist and are valid",
+            "PVCs are bound",
+            "Geo-replication enabled (placementCount >= 2)");
+    boolean healthy = group.isReplicationHealthy();
+    check(terminal, healthy, "DRBD resources healthy");
+    if (!healthy) {
+      group
+          .condition("ReplicationHealthy")
+          .ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
     }
+    return valid && healthy;
+  }
 
-    private static boolean syncedResources(Terminal terminal, Group group) {
-        boolean synced = group.is(Group.SYNCED);
-        for (String what : List.of("VM", "PVC", "PV")) {
-            check(terminal, synced, what + " definitions exist");
-        }
-        boolean valid = validation(terminal, group, "Storage class supports geo-replication");
-        if (!synced) {
-            group.condition(Group.SYNCED)
-                    .ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
-            terminal.println(
-                    "  Next:  pgctl sync protectiongroup "
-                            + group.name()
-                            + " -n "
-                            + group.namespace());
-        }
-        return synced && valid;
+  private static boolean syncedResources(Terminal terminal, Group group) {
+    boolean synced = group.is(Group.SYNCED);
+    for (String what : List.of("VM", "PVC", "PV")) {
+      check(terminal, synced, what + " definitions exist");
     }
+    boolean valid = validation(terminal, group, "Storage class supports geo-replication");
+    if (!synced) {
+      group.condition(Group.SYNCED).ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
+      terminal.println(
+          "  Next:  pgctl sync protectiongroup " + group.name() + " -n " + group.namespace());
+    }
+    return synced && valid;
+  }
 
-    /** One condition covers all these checks, so none is shown as passed if it reports a fault. */
-    private static boolean validation(Terminal terminal, Group group, String... checks) {
-        if (group.is(Group.INVALID)) {
-            terminal.failure("Validation failed");
-            group.condition(Group.INVALID).stream()
-                    .flatMap(faults -> faults.message().lines())
-                    .forEach(fault -> terminal.sentence("  ", "  ", fault));
-            return false;
-        }
-        List.of(checks).forEach(terminal::success);
-        return true;
+  /** One condition covers all these checks, so none is shown as passed if it reports a fault. */
+  private static boolean validation(Terminal terminal, Group group, String... checks) {
+    if (group.is(Group.INVALID)) {
+      terminal.failure("Validation failed");
+      group.condition(Group.INVALID).stream()
+          .flatMap(faults -> faults.message().lines())
+          .forEach(fault -> terminal.sentence("  ", "  ", fault));
+      return false;
     }
+    List.of(checks).forEach(terminal::success);
+    return true;
+  }
 
-    private static void check(Terminal terminal, boolean passed, String what) {
-        if (passed) {
-            terminal.success(what);
-        } else {
-            terminal.failure(what + ": failed");
-        }
+  private static void check(Terminal terminal, boolean passed, String what) {
+    if (passed) {
+      terminal.success(what);
+    } else {
+      terminal.failure(what + ": failed");
     }
+  }
 }

@@ -22,51 +22,50 @@ import java.util.function.Predicate;
  */
 public final class CommandPrompt {
 
-    private static final int SECONDS_TO_COLLECT = 2;
+  private static final int SECONDS_TO_COLLECT = 2;
 
-    private final Terminal terminal;
-    private final Set<ManualCommand> known = new HashSet<>();
-    private final List<ManualCommand> fresh = new ArrayList<>();
+  private final Terminal terminal;
+  private final Set<ManualCommand> known = new HashSet<>();
+  private final List<ManualCommand> fresh = new ArrayList<>();
 
-    public CommandPrompt(ProgressPrinter printer) {
-        this.terminal = printer.terminal();
-        printer.every(SECONDS_TO_COLLECT, this::print);
+  public CommandPrompt(ProgressPrinter printer) {
+    this.terminal = printer.terminal();
+    printer.every(SECONDS_TO_COLLECT, this::print);
+  }
+
+  /**
+   * Watches the selected Failovers of a run's deployment in the background. With {@code
+   * drbdActions: Manual}, only they say which commands the run is waiting for.
+   */
+  public void watch(StoredRun run, Predicate<JsonNode> selected) {
+    ChangeFeed feed =
+        new ChangeFeed(terminal, run.api(), ResourceKind.FAILOVER, run.namespace(), null)
+            .withExisting();
+    Thread.ofPlatform().daemon().start(() -> read(feed, selected));
+  }
+
+  private void read(ChangeFeed feed, Predicate<JsonNode> selected) {
+    try {
+      feed.forEach(
+          failover -> {
+            if (selected.test(failover)) {
+              ResourceJson.status(failover, FailoverStatus.class).ifPresent(this::accept);
+            }
+          });
+    } catch (Failure e) {
+      terminal.warning("Manual DRBD commands cannot be shown here: " + e.sentence());
     }
+  }
 
-    /**
-     * Watches the selected Failovers of a run's deployment in the background. With {@code
-     * drbdActions: Manual}, only they say which commands the run is waiting for.
-     */
-    public void watch(StoredRun run, Predicate<JsonNode> selected) {
-        ChangeFeed feed =
-                new ChangeFeed(terminal, run.api(), ResourceKind.FAILOVER, run.namespace(), null)
-                        .withExisting();
-        Thread.ofPlatform().daemon().start(() -> read(feed, selected));
+  public synchronized void accept(FailoverStatus status) {
+    List<ManualCommand> commands = OperatorCommands.of(status).commands();
+    if (known.addAll(commands)) {
+      fresh.addAll(commands);
     }
+  }
 
-    private void read(ChangeFeed feed, Predicate<JsonNode> selected) {
-        try {
-            feed.forEach(
-                    failover -> {
-                        if (selected.test(failover)) {
-                            ResourceJson.status(failover, FailoverStatus.class)
-                                    .ifPresent(this::accept);
-                        }
-                    });
-        } catch (Failure e) {
-            terminal.warning("Manual DRBD commands cannot be shown here: " + e.sentence());
-        }
-    }
-
-    public synchronized void accept(FailoverStatus status) {
-        List<ManualCommand> commands = OperatorCommands.of(status).commands();
-        if (known.addAll(commands)) {
-            fresh.addAll(commands);
-        }
-    }
-
-    private synchronized void print() {
-        new OperatorCommands(fresh).print(terminal);
-        fresh.clear();
-    }
+  private synchronized void print() {
+    new OperatorCommands(fresh).print(terminal);
+    fresh.clear();
+  }
 }

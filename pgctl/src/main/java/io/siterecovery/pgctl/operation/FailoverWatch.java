@@ -14,42 +14,40 @@ import org.jspecify.annotations.Nullable;
 /** Watches one Failover until it finishes. */
 public final class FailoverWatch {
 
-    private final ObjectWatch watch;
+  private final ObjectWatch watch;
 
-    public FailoverWatch(ObjectWatch watch) {
-        this.watch = watch;
-    }
+  public FailoverWatch(ObjectWatch watch) {
+    this.watch = watch;
+  }
 
-    public FailoverWatch(ApiServer api, String namespace, String name) {
-        this.watch = new ObjectWatch(api, ResourceKind.FAILOVER, namespace, name);
-    }
+  public FailoverWatch(ApiServer api, String namespace, String name) {
+    this.watch = new ObjectWatch(api, ResourceKind.FAILOVER, namespace, name);
+  }
 
-    /**
-     * Waits for the Failover to finish.
-     *
-     * @param observed receives each status, including the final one
-     * @param onError receives the error while the Failover cannot be read
-     * @param timeout null to wait indefinitely
-     * @return the final status; empty on timeout
-     */
-    public Optional<FailoverStatus> untilEnd(
-            Consumer<FailoverStatus> observed,
-            Consumer<String> onError,
-            @Nullable Duration timeout) {
-        return watch.until(
-                        failover -> {
-                            Optional<FailoverStatus> status =
-                                    ResourceJson.status(failover, FailoverStatus.class);
-                            status.ifPresent(observed);
-                            return status.filter(one -> one.state() != null).isPresent();
-                        },
-                        onError,
-                        timeout)
-                .flatMap(failover -> ResourceJson.status(failover, FailoverStatus.class));
-    }
+  /**
+   * Waits for the Failover to finish.
+   *
+   * @param observed receives each status, including the final one
+   * @param onError receives the error while the Failover cannot be read
+   * @param timeout null to wait indefinitely
+   * @return the final status; empty on timeout
+   */
+  public Optional<FailoverStatus> untilEnd(
+      Consumer<FailoverStatus> observed, Consumer<String> onError, @Nullable Duration timeout) {
+    return watch
+        .until(
+            failover -> {
+              Optional<FailoverStatus> status = ResourceJson.status(failover, FailoverStatus.class);
+              status.ifPresent(observed);
+              return status.filter(one -> one.state() != null).isPresent();
+            },
+            onError,
+            timeout)
+        .flatMap(failover -> ResourceJson.status(failover, FailoverStatus.class));
+  }
 
-    /** Whole seconds since a reading of {@link System#nanoTime}. */
-    public static long secondsSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
-    }
+  /** Whole seconds since a reading of {@link System#nanoTime}. */
+  public static long secondsSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
+  }
 }

@@ -16,106 +16,96 @@ import java.util.Optional;
  */
 public record VmPreview(String name, Kind kind, boolean staysOff, String why, String warning) {
 
-    public enum Kind {
-        READY("ready"),
-        NEEDS_CONFIRMATION("awaiting confirmation"),
-        /** Ready when the replication to the target has caught up. */
-        WAITING("waiting for resync"),
-        IN_PROGRESS("in progress"),
-        BLOCKED("blocked"),
-        AT_TARGET("done");
+  public enum Kind {
+    READY("ready"),
+    NEEDS_CONFIRMATION("awaiting confirmation"),
+    /** Ready when the replication to the target has caught up. */
+    WAITING("waiting for resync"),
+    IN_PROGRESS("in progress"),
+    BLOCKED("blocked"),
+    AT_TARGET("done");
 
-        private final String label;
+    private final String label;
 
-        Kind(String label) {
-            this.label = label;
-        }
-
-        public String label() {
-            return label;
-        }
+    Kind(String label) {
+      this.label = label;
     }
 
-    public VmPreview(String name, Kind kind) {
-        this(name, kind, false, "", "");
+    public String label() {
+      return label;
     }
+  }
 
-    /**
-     * Reads the previews from a finished dry run.
-     *
-     * @param members the group's VMs, for a dry run without a forecast: that of an older control
-     *     plane, or of a group that the control plane does not know
-     */
-    public static List<VmPreview> of(FailoverStatus dryRun, List<String> members) {
-        List<VmPreview> forecast =
-                reported(dryRun).stream()
-                        .flatMap(
-                                vm ->
-                                        Optional.ofNullable(vm.forecast())
-                                                .map(one -> of(vm, one))
-                                                .stream())
-                        .toList();
-        return forecast.isEmpty()
-                ? members.stream().map(vm -> derived(dryRun, vm)).toList()
-                : forecast;
-    }
+  public VmPreview(String name, Kind kind) {
+    this(name, kind, false, "", "");
+  }
 
-    /** The source site; empty without a forecast. */
-    public static Optional<String> source(FailoverStatus dryRun) {
-        return reported(dryRun).stream()
-                .flatMap(vm -> Optional.ofNullable(vm.forecast()).stream())
-                .map(Forecast::from)
-                .findFirst();
-    }
+  /**
+   * Reads the previews from a finished dry run.
+   *
+   * @param members the group's VMs, for a dry run without a forecast: that of an older control
+   *     plane, or of a group that the control plane does not know
+   */
+  public static List<VmPreview> of(FailoverStatus dryRun, List<String> members) {
+    List<VmPreview> forecast =
+        reported(dryRun).stream()
+            .flatMap(vm -> Optional.ofNullable(vm.forecast()).map(one -> of(vm, one)).stream())
+            .toList();
+    return forecast.isEmpty() ? members.stream().map(vm -> derived(dryRun, vm)).toList() : forecast;
+  }
 
-    /** The target site. A refused dry run reports it only in its forecast. */
-    public static Optional<String> target(FailoverStatus dryRun) {
-        return reported(dryRun).stream().map(MemberProgress::cluster).findFirst();
-    }
+  /** The source site; empty without a forecast. */
+  public static Optional<String> source(FailoverStatus dryRun) {
+    return reported(dryRun).stream()
+        .flatMap(vm -> Optional.ofNullable(vm.forecast()).stream())
+        .map(Forecast::from)
+        .findFirst();
+  }
 
-    private static List<MemberProgress> reported(FailoverStatus status) {
-        return Objects.requireNonNullElse(status.virtualMachines(), List.of());
-    }
+  /** The target site. A refused dry run reports it only in its forecast. */
+  public static Optional<String> target(FailoverStatus dryRun) {
+    return reported(dryRun).stream().map(MemberProgress::cluster).findFirst();
+  }
 
-    private static VmPreview of(MemberProgress vm, Forecast forecast) {
-        return new VmPreview(
-                vm.name(),
-                switch (forecast.outcome()) {
-                    case Forecast.READY -> Kind.READY;
-                    case Forecast.NEEDS_CONFIRMATION -> Kind.NEEDS_CONFIRMATION;
-                    case Forecast.AT_TARGET -> Kind.AT_TARGET;
-                    default -> Kind.BLOCKED;
-                },
-                Boolean.TRUE.equals(forecast.staysOff()),
-                Objects.requireNonNullElse(vm.reason(), ""),
-                Objects.requireNonNullElse(forecast.warning(), ""));
-    }
+  private static List<MemberProgress> reported(FailoverStatus status) {
+    return Objects.requireNonNullElse(status.virtualMachines(), List.of());
+  }
 
-    private static VmPreview derived(FailoverStatus dryRun, String name) {
-        if (Outcome.isCompleted(dryRun)) {
-            return Outcome.notRecovered(dryRun).stream()
-                    .filter(vm -> vm.name().equals(name))
-                    .map(
-                            vm ->
-                                    new VmPreview(
-                                            name,
-                                            Kind.BLOCKED,
-                                            false,
-                                            Objects.requireNonNullElse(vm.reason(), ""),
-                                            ""))
-                    .findFirst()
-                    .orElse(new VmPreview(name, Kind.READY));
-        }
-        return new VmPreview(
-                name,
-                switch (Outcome.reason(dryRun)) {
-                    case "AlreadyThere" -> Kind.AT_TARGET;
-                    case "ConfirmationNeeded" -> Kind.NEEDS_CONFIRMATION;
-                    default -> Kind.BLOCKED;
-                });
-    }
+  private static VmPreview of(MemberProgress vm, Forecast forecast) {
+    return new VmPreview(
+        vm.name(),
+        switch (forecast.outcome()) {
+          case Forecast.READY -> Kind.READY;
+          case Forecast.NEEDS_CONFIRMATION -> Kind.NEEDS_CONFIRMATION;
+          case Forecast.AT_TARGET -> Kind.AT_TARGET;
+          default -> Kind.BLOCKED;
+        },
+        Boolean.TRUE.equals(forecast.staysOff()),
+        Objects.requireNonNullElse(vm.reason(), ""),
+        Objects.requireNonNullElse(forecast.warning(), ""));
+  }
 
-    public VmPreview as(Kind other) {
-        return new VmPreview(name, other, staysOff, why, warning);
+  private static VmPreview derived(FailoverStatus dryRun, String name) {
+    if (Outcome.isCompleted(dryRun)) {
+      return Outcome.notRecovered(dryRun).stream()
+          .filter(vm -> vm.name().equals(name))
+          .map(
+              vm ->
+                  new VmPreview(
+                      name, Kind.BLOCKED, false, Objects.requireNonNullElse(vm.reason(), ""), ""))
+          .findFirst()
+          .orElse(new VmPreview(name, Kind.READY));
     }
+    return new VmPreview(
+        name,
+        switch (Outcome.reason(dryRun)) {
+          case "AlreadyThere" -> Kind.AT_TARGET;
+          case "ConfirmationNeeded" -> Kind.NEEDS_CONFIRMATION;
+          default -> Kind.BLOCKED;
+        });
+  }
+
+  public VmPreview as(Kind other) {
+    return new VmPreview(name, other, staysOff, why, warning);
+  }
 }

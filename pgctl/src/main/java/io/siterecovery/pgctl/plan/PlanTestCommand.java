@@ -10,24 +10,24 @@ import picocli.CommandLine.Mixin;
 
 /** {@code pgctl plan test}: a test of a whole plan. */
 @Command(
-        name = "test",
-        description =
-                "Start copies of all groups of a plan in one isolated network, check them, and remove them. For exit codes, see pgctl plan --help.")
+    name = "test",
+    description =
+        "Start copies of all groups of a plan in one isolated network, check them, and remove them. For exit codes, see pgctl plan --help.")
 final class PlanTestCommand implements Callable<Integer> {
 
-    @Mixin private final NewRun run = new NewRun();
+  @Mixin private final NewRun run = new NewRun();
 
-    @Override
-    public Integer call() {
-        JsonNode plan = run.plan();
-        return run.start(
-                plan,
-                run.target(plan, false),
-                "test",
-                ResourceJson.mapper().createObjectNode().put("type", RecoveryRunSpec.TEST));
-    }
+  @Override
+  public Integer call() {
+    JsonNode plan = run.plan();
+    return run.start(
+        plan,
+        run.target(plan, false),
+        "test",
+        ResourceJson.mapper().createObjectNode().put("type", RecoveryRunSpec.TEST));
+  }
 
-    static boolean isTest(StoredRun run) {
-        return RecoveryRunSpec.TEST.equals(run.spec().type());
-    }
+  static boolean isTest(StoredRun run) {
+    return RecoveryRunSpec.TEST.equals(run.spec().type());
+  }
 }

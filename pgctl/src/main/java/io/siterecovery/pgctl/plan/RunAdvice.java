@@ -17,68 +17,62 @@ import java.util.function.BinaryOperator;
 /** What the status of a run means for a user of pgctl: the exit code, and the next commands. */
 public final class RunAdvice {
 
-    public static Outcome outcome(RecoveryRunSpec spec, RecoveryRunStatus status) {
-        if (status.state() == null) {
-            return status.phase() == Phase.WAITING ? Outcome.WAITING : Outcome.TIMED_OUT;
-        }
-        if (status.phase() != Phase.FAILED) {
-            return Outcome.SUCCEEDED;
-        }
-        if (status.result() == Result.REFUSED || RecoveryRunSpec.TEST.equals(spec.type())) {
-            return Outcome.REFUSED;
-        }
-        return status.result() == Result.ROLLED_BACK ? Outcome.ROLLED_BACK : Outcome.INCOMPLETE;
+  public static Outcome outcome(RecoveryRunSpec spec, RecoveryRunStatus status) {
+    if (status.state() == null) {
+      return status.phase() == Phase.WAITING ? Outcome.WAITING : Outcome.TIMED_OUT;
     }
-
-    /**
-     * The commands that answer a waiting run; empty if it is not waiting.
-     *
-     * @param command builds a command from its verb and options
-     */
-    public static List<String> decisionCommands(
-            RecoveryRunStatus status, BinaryOperator<String> command) {
-        if (status.phase() != Phase.WAITING) {
-            return List.of();
-        }
-        List<String> commands = new ArrayList<>();
-        List<RecoveryRunStatus.Awaited> awaited =
-                Objects.requireNonNullElse(status.awaited(), List.of());
-        if (!awaited.isEmpty()) {
-            String step = awaited.size() > 1 ? " --step " + awaited.getFirst().step() : "";
-            for (RecoveryDecisionSpec.Action action : awaited.getFirst().actions()) {
-                commands.add(
-                        command.apply(
-                                action.toString().toLowerCase(Locale.ROOT),
-                                step
-                                        + (action == RecoveryDecisionSpec.Action.SKIP
-                                                ? " --reason TEXT"
-                                                : "")));
-            }
-        }
-        commands.add(command.apply("cancel", ""));
-        return commands;
+    if (status.phase() != Phase.FAILED) {
+      return Outcome.SUCCEEDED;
     }
-
-    /** The measured recovery time against the objective; empty if the run did not measure it. */
-    public static Optional<String> rto(RecoveryRunStatus status) {
-        Optional<Integer> objective =
-                Optional.ofNullable(status.plan()).map(plan -> plan.resolved().rtoSeconds());
-        return Optional.ofNullable(status.rtoSeconds())
-                .map(
-                        seconds ->
-                                "Recovery time: "
-                                        + ReportPage.duration(seconds)
-                                        + objective
-                                                .map(
-                                                        limit ->
-                                                                (seconds <= limit
-                                                                                ? ", within"
-                                                                                : ", over")
-                                                                        + " the objective of "
-                                                                        + ReportPage.duration(
-                                                                                limit))
-                                                .orElse(""));
+    if (status.result() == Result.REFUSED || RecoveryRunSpec.TEST.equals(spec.type())) {
+      return Outcome.REFUSED;
     }
+    return status.result() == Result.ROLLED_BACK ? Outcome.ROLLED_BACK : Outcome.INCOMPLETE;
+  }
 
-    private RunAdvice() {}
+  /**
+   * The commands that answer a waiting run; empty if it is not waiting.
+   *
+   * @param command builds a command from its verb and options
+   */
+  public static List<String> decisionCommands(
+      RecoveryRunStatus status, BinaryOperator<String> command) {
+    if (status.phase() != Phase.WAITING) {
+      return List.of();
+    }
+    List<String> commands = new ArrayList<>();
+    List<RecoveryRunStatus.Awaited> awaited =
+        Objects.requireNonNullElse(status.awaited(), List.of());
+    if (!awaited.isEmpty()) {
+      String step = awaited.size() > 1 ? " --step " + awaited.getFirst().step() : "";
+      for (RecoveryDecisionSpec.Action action : awaited.getFirst().actions()) {
+        commands.add(
+            command.apply(
+                action.toString().toLowerCase(Locale.ROOT),
+                step + (action == RecoveryDecisionSpec.Action.SKIP ? " --reason TEXT" : "")));
+      }
+    }
+    commands.add(command.apply("cancel", ""));
+    return commands;
+  }
+
+  /** The measured recovery time against the objective; empty if the run did not measure it. */
+  public static Optional<String> rto(RecoveryRunStatus status) {
+    Optional<Integer> objective =
+        Optional.ofNullable(status.plan()).map(plan -> plan.resolved().rtoSeconds());
+    return Optional.ofNullable(status.rtoSeconds())
+        .map(
+            seconds ->
+                "Recovery time: "
+                    + ReportPage.duration(seconds)
+                    + objective
+                        .map(
+                            limit ->
+                                (seconds <= limit ? ", within" : ", over")
+                                    + " the objective of "
+                                    + ReportPage.duration(limit))
+                        .orElse(""));
+  }
+
+  private RunAdvice() {}
 }

@@ -33,276 +33,272 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the cluster it was read from
  */
 public record Group(
-        String cluster, TypedObject<ProtectionGroupSpec, ProtectionGroupStatus> object) {
+    String cluster, TypedObject<ProtectionGroupSpec, ProtectionGroupStatus> object) {
 
-    public static final String READY = ConditionType.READY_FOR_FAILOVER.type();
-    public static final String SYNCED = ConditionType.SYNCED.type();
-    public static final String INVALID = ConditionType.VALIDATION_FAILED.type();
-    public static final String OWNED = ConditionType.OWNED.type();
-    public static final String EMERGENCY = ConditionType.READY_FOR_EMERGENCY.type();
+  public static final String READY = ConditionType.READY_FOR_FAILOVER.type();
+  public static final String SYNCED = ConditionType.SYNCED.type();
+  public static final String INVALID = ConditionType.VALIDATION_FAILED.type();
+  public static final String OWNED = ConditionType.OWNED.type();
+  public static final String EMERGENCY = ConditionType.READY_FOR_EMERGENCY.type();
 
-    public static final String STANDBY_LOSS = ConditionType.TOLERATES_STANDBY_LOSS.type();
-    public static final String SPLIT_BRAIN = ConditionType.SPLIT_BRAIN_SUSPECTED.type();
+  public static final String STANDBY_LOSS = ConditionType.TOLERATES_STANDBY_LOSS.type();
+  public static final String SPLIT_BRAIN = ConditionType.SPLIT_BRAIN_SUSPECTED.type();
 
-    /** The condition type of a group that was stopped intentionally. */
-    public static final String STOPPED = "Stopped";
+  /** The condition type of a group that was stopped intentionally. */
+  public static final String STOPPED = "Stopped";
 
-    public static final String REBUILT = "ReplicasRebuilt";
+  public static final String REBUILT = "ReplicasRebuilt";
 
-    /** DRBD disk states from which a failover can start a VM. */
-    private static final Set<String> USABLE_DISKS = Set.of("UpToDate", "Consistent");
+  /** DRBD disk states from which a failover can start a VM. */
+  private static final Set<String> USABLE_DISKS = Set.of("UpToDate", "Consistent");
 
-    private static final int DEFAULT_PRIORITY = 3;
+  private static final int DEFAULT_PRIORITY = 3;
 
-    /**
-     * The status of one VM in the group.
-     *
-     * @param disks the state of each PVC's disk on this cluster
-     */
-    public record Vm(
-            String name, String state, @Nullable String reason, Map<String, String> disks) {
+  /**
+   * The status of one VM in the group.
+   *
+   * @param disks the state of each PVC's disk on this cluster
+   */
+  public record Vm(String name, String state, @Nullable String reason, Map<String, String> disks) {
 
-        /** Stopped intentionally. A VM that should be running would have a reason. */
-        boolean isSwitchedOff() {
-            return state.equals("Stopped") && reason == null;
-        }
-
-        public boolean isNotRecovered() {
-            return state.equals("LeftBehind");
-        }
-
-        /** For example "disk data is Inconsistent". */
-        List<String> unusableDisks() {
-            return disks.entrySet().stream()
-                    .filter(disk -> !USABLE_DISKS.contains(disk.getValue()))
-                    .map(disk -> "disk " + disk.getKey() + " is " + disk.getValue())
-                    .toList();
-        }
+    /** Stopped intentionally. A VM that should be running would have a reason. */
+    boolean isSwitchedOff() {
+      return state.equals("Stopped") && reason == null;
     }
 
-    public Group(String cluster, JsonNode resource) {
-        this(
-                cluster,
-                new TypedObject<>(
-                        resource, ProtectionGroupSpec.class, ProtectionGroupStatus.class));
+    public boolean isNotRecovered() {
+      return state.equals("LeftBehind");
     }
 
-    public JsonNode resource() {
-        return object.json();
+    /** For example "disk data is Inconsistent". */
+    List<String> unusableDisks() {
+      return disks.entrySet().stream()
+          .filter(disk -> !USABLE_DISKS.contains(disk.getValue()))
+          .map(disk -> "disk " + disk.getKey() + " is " + disk.getValue())
+          .toList();
     }
+  }
 
-    public ProtectionGroupSpec spec() {
-        return object.spec();
-    }
+  public Group(String cluster, JsonNode resource) {
+    this(
+        cluster,
+        new TypedObject<>(resource, ProtectionGroupSpec.class, ProtectionGroupStatus.class));
+  }
 
-    public ProtectionGroupStatus status() {
-        return object.status();
-    }
+  public JsonNode resource() {
+    return object.json();
+  }
 
-    public String namespace() {
-        return object.namespace();
-    }
+  public ProtectionGroupSpec spec() {
+    return object.spec();
+  }
 
-    public String name() {
-        return object.name();
-    }
+  public ProtectionGroupStatus status() {
+    return object.status();
+  }
 
-    public Instant created() {
-        return Timestamps.read(
-                resource().at("/metadata/creationTimestamp").asText("1970-01-01T00:00:00Z"));
-    }
+  public String namespace() {
+    return object.namespace();
+  }
 
-    /** {@code <namespace>/<name>}, the form used in messages. */
-    public String id() {
-        return namespace() + "/" + name();
-    }
+  public String name() {
+    return object.name();
+  }
 
-    public GroupName groupName() {
-        return new GroupName(namespace(), name());
-    }
+  public Instant created() {
+    return Timestamps.read(
+        resource().at("/metadata/creationTimestamp").asText("1970-01-01T00:00:00Z"));
+  }
 
-    /** The command-line arguments that select this group. */
-    public String argument() {
-        return name() + " -n " + namespace();
-    }
+  /** {@code <namespace>/<name>}, the form used in messages. */
+  public String id() {
+    return namespace() + "/" + name();
+  }
 
-    public long epoch() {
-        return Objects.requireNonNullElse(status().ownershipEpoch(), 0L);
-    }
+  public GroupName groupName() {
+    return new GroupName(namespace(), name());
+  }
 
-    /** The active site; null if there is none. */
-    public @Nullable String activeSite() {
-        return status().activeCluster();
-    }
+  /** The command-line arguments that select this group. */
+  public String argument() {
+    return name() + " -n " + namespace();
+  }
 
-    /** True if this cluster is the active site, even if the deployment has another name for it. */
-    public boolean isActiveHere() {
-        return cluster.equals(activeSite()) || running() > 0;
-    }
+  public long epoch() {
+    return Objects.requireNonNullElse(status().ownershipEpoch(), 0L);
+  }
 
-    public int priority() {
-        return Objects.requireNonNullElse(spec().priority(), DEFAULT_PRIORITY);
-    }
+  /** The active site; null if there is none. */
+  public @Nullable String activeSite() {
+    return status().activeCluster();
+  }
 
-    public Optional<PlanStage> planStage() {
-        return Optional.ofNullable(status().planStage());
-    }
+  /** True if this cluster is the active site, even if the deployment has another name for it. */
+  public boolean isActiveHere() {
+    return cluster.equals(activeSite()) || running() > 0;
+  }
 
-    public boolean shouldRun() {
-        return !"stopped".equals(spec().desiredState());
-    }
+  public int priority() {
+    return Objects.requireNonNullElse(spec().priority(), DEFAULT_PRIORITY);
+  }
 
-    /** Whether a VM that its owner has powered off stays off. */
-    public boolean ownersControlPower() {
-        return "Owner".equals(spec().vmPower());
-    }
+  public Optional<PlanStage> planStage() {
+    return Optional.ofNullable(status().planStage());
+  }
 
-    /** The names of its VMs. */
-    public List<String> names() {
-        return spec().virtualMachines().stream().map(ProtectionGroupSpec.Member::name).toList();
-    }
+  public boolean shouldRun() {
+    return !"stopped".equals(spec().desiredState());
+  }
 
-    public List<Vm> members() {
-        return orEmpty(status().virtualMachines()).stream()
-                .map(vm -> new Vm(vm.name(), vm.state(), vm.reason(), disks(vm)))
-                .toList();
-    }
+  /** Whether a VM that its owner has powered off stays off. */
+  public boolean ownersControlPower() {
+    return "Owner".equals(spec().vmPower());
+  }
 
-    private static Map<String, String> disks(MemberStatus vm) {
-        Map<String, String> disks = new TreeMap<>();
-        for (VolumeStatus volume : orEmpty(vm.volumes())) {
-            disks.put(volume.pvc(), Objects.requireNonNullElse(volume.localDisk(), "Unknown"));
-        }
-        return disks;
-    }
+  /** The names of its VMs. */
+  public List<String> names() {
+    return spec().virtualMachines().stream().map(ProtectionGroupSpec.Member::name).toList();
+  }
 
-    /** VMs that an earlier failover skipped. They are stopped at both sites. */
-    public List<Vm> notRecovered() {
-        return members().stream().filter(Vm::isNotRecovered).toList();
-    }
+  public List<Vm> members() {
+    return orEmpty(status().virtualMachines()).stream()
+        .map(vm -> new Vm(vm.name(), vm.state(), vm.reason(), disks(vm)))
+        .toList();
+  }
 
-    /** VMs that this cluster is trying to run, without success so far. */
-    public List<Vm> notRunning() {
-        if (!isActiveHere() || !shouldRun()) {
-            return List.of();
-        }
-        return members().stream()
-                .filter(vm -> !Set.of("Running", "Missing").contains(vm.state()))
-                .filter(vm -> !vm.isSwitchedOff() && !vm.isNotRecovered())
-                .toList();
+  private static Map<String, String> disks(MemberStatus vm) {
+    Map<String, String> disks = new TreeMap<>();
+    for (VolumeStatus volume : orEmpty(vm.volumes())) {
+      disks.put(volume.pvc(), Objects.requireNonNullElse(volume.localDisk(), "Unknown"));
     }
+    return disks;
+  }
 
-    /** Whether this cluster has the VM and its data. Only a dry run checks everything. */
-    public boolean canStartHere(Vm vm) {
-        return vm.disks().isEmpty() ? !is(INVALID) : vm.unusableDisks().isEmpty();
-    }
+  /** VMs that an earlier failover skipped. They are stopped at both sites. */
+  public List<Vm> notRecovered() {
+    return members().stream().filter(Vm::isNotRecovered).toList();
+  }
 
-    public int size() {
-        return spec().virtualMachines().size();
+  /** VMs that this cluster is trying to run, without success so far. */
+  public List<Vm> notRunning() {
+    if (!isActiveHere() || !shouldRun()) {
+      return List.of();
     }
+    return members().stream()
+        .filter(vm -> !Set.of("Running", "Missing").contains(vm.state()))
+        .filter(vm -> !vm.isSwitchedOff() && !vm.isNotRecovered())
+        .toList();
+  }
 
-    public long running() {
-        return members().stream().filter(vm -> vm.state().equals("Running")).count();
-    }
+  /** Whether this cluster has the VM and its data. Only a dry run checks everything. */
+  public boolean canStartHere(Vm vm) {
+    return vm.disks().isEmpty() ? !is(INVALID) : vm.unusableDisks().isEmpty();
+  }
 
-    /** The VMs that run and can write; empty if that is not known of all. */
-    public Optional<Long> available() {
-        List<Availability> states =
-                orEmpty(status().virtualMachines()).stream()
-                        .flatMap(vm -> Stream.ofNullable(vm.availability()))
-                        .toList();
-        if (states.isEmpty()) {
-            return Optional.of(running()).filter(_ -> isActiveHere());
-        }
-        return states.contains(Availability.UNKNOWN)
-                ? Optional.empty()
-                : Optional.of((long) Collections.frequency(states, Availability.RUNNING));
-    }
+  public int size() {
+    return spec().virtualMachines().size();
+  }
 
-    public List<Finding> findings() {
-        return orEmpty(status().findings());
-    }
+  public long running() {
+    return members().stream().filter(vm -> vm.state().equals("Running")).count();
+  }
 
-    /** The value of a status field, or a dash. */
-    public String statusValue(Function<ProtectionGroupStatus, @Nullable String> field) {
-        return Objects.requireNonNullElse(field.apply(status()), "-");
+  /** The VMs that run and can write; empty if that is not known of all. */
+  public Optional<Long> available() {
+    List<Availability> states =
+        orEmpty(status().virtualMachines()).stream()
+            .flatMap(vm -> Stream.ofNullable(vm.availability()))
+            .toList();
+    if (states.isEmpty()) {
+      return Optional.of(running()).filter(_ -> isActiveHere());
     }
+    return states.contains(Availability.UNKNOWN)
+        ? Optional.empty()
+        : Optional.of((long) Collections.frequency(states, Availability.RUNNING));
+  }
 
-    public boolean isReplicationHealthy() {
-        return "Healthy".equals(status().replicationHealth());
-    }
+  public List<Finding> findings() {
+    return orEmpty(status().findings());
+  }
 
-    /** The data that would be lost if the active site failed now, worded as in Site Manager. */
-    public String dataAtRisk() {
-        JsonNode risk = resource().at("/status/dataAtRisk");
-        return DataLossText.atRisk(
-                risk.isObject()
-                        ? ResourceJson.read("status.dataAtRisk", risk, DataAtRisk.class)
-                        : null,
-                Instant.now());
-    }
+  /** The value of a status field, or a dash. */
+  public String statusValue(Function<ProtectionGroupStatus, @Nullable String> field) {
+    return Objects.requireNonNullElse(field.apply(status()), "-");
+  }
 
-    public Optional<Condition> condition(String type) {
-        return orEmpty(status().conditions()).stream()
-                .filter(condition -> condition.type().equals(type))
-                .findFirst();
-    }
+  public boolean isReplicationHealthy() {
+    return "Healthy".equals(status().replicationHealth());
+  }
 
-    public boolean is(String type) {
-        return condition(type).filter(condition -> condition.status().equals("True")).isPresent();
-    }
+  /** The data that would be lost if the active site failed now, worded as in Site Manager. */
+  public String dataAtRisk() {
+    JsonNode risk = resource().at("/status/dataAtRisk");
+    return DataLossText.atRisk(
+        risk.isObject() ? ResourceJson.read("status.dataAtRisk", risk, DataAtRisk.class) : null,
+        Instant.now());
+  }
 
-    public boolean isFalse(String type) {
-        return condition(type).filter(condition -> condition.status().equals("False")).isPresent();
-    }
+  public Optional<Condition> condition(String type) {
+    return orEmpty(status().conditions()).stream()
+        .filter(condition -> condition.type().equals(type))
+        .findFirst();
+  }
 
-    /** The reason of a condition, or a dash. */
-    public String reason(String type) {
-        return condition(type).map(Condition::reason).orElse("-");
-    }
+  public boolean is(String type) {
+    return condition(type).filter(condition -> condition.status().equals("True")).isPresent();
+  }
 
-    /** The first line of a condition's message. */
-    public String message(String type) {
-        return condition(type)
-                .map(Condition::message)
-                .flatMap(message -> message.lines().findFirst())
-                .orElse("no status yet");
-    }
+  public boolean isFalse(String type) {
+    return condition(type).filter(condition -> condition.status().equals("False")).isPresent();
+  }
 
-    /** True after a Failover has fenced the source and before it has transferred ownership. */
-    public boolean isInFailover() {
-        return reason(OWNED).equals("Moving");
-    }
+  /** The reason of a condition, or a dash. */
+  public String reason(String type) {
+    return condition(type).map(Condition::reason).orElse("-");
+  }
 
-    /** True if it has no active site, during a Failover or after one that could not roll back. */
-    public boolean isBetweenSites() {
-        return isInFailover() || reason(OWNED).equals("LeftBetween");
-    }
+  /** The first line of a condition's message. */
+  public String message(String type) {
+    return condition(type)
+        .map(Condition::message)
+        .flatMap(message -> message.lines().findFirst())
+        .orElse("no status yet");
+  }
 
-    /** The reason that blocks a planned failover, or {@code Ready}. */
-    public String readiness() {
-        return activeSite() == null && is(INVALID) ? INVALID : reason(READY);
-    }
+  /** True after a Failover has fenced the source and before it has transferred ownership. */
+  public boolean isInFailover() {
+    return reason(OWNED).equals("Moving");
+  }
 
-    public boolean isReady() {
-        return readiness().equals("Ready");
-    }
+  /** True if it has no active site, during a Failover or after one that could not roll back. */
+  public boolean isBetweenSites() {
+    return isInFailover() || reason(OWNED).equals("LeftBetween");
+  }
 
-    public boolean isResyncing() {
-        return is("Reprotecting");
-    }
+  /** The reason that blocks a planned failover, or {@code Ready}. */
+  public String readiness() {
+    return activeSite() == null && is(INVALID) ? INVALID : reason(READY);
+  }
 
-    /** True if connected replicas differ, and a user must choose the copy to keep. */
-    public boolean replicasDiffer() {
-        return reason("Reprotecting").equals("ReplicasDiffer");
-    }
+  public boolean isReady() {
+    return readiness().equals("Ready");
+  }
 
-    public boolean hasDiverged() {
-        return is(SPLIT_BRAIN) && reason(SPLIT_BRAIN).equals("Diverged");
-    }
+  public boolean isResyncing() {
+    return is("Reprotecting");
+  }
 
-    /** True if an emergency failover is known to need no confirmation. */
-    public boolean recoversUnattended() {
-        return reason(EMERGENCY).equals("Unattended") && notRecovered().isEmpty();
-    }
+  /** True if connected replicas differ, and a user must choose the copy to keep. */
+  public boolean replicasDiffer() {
+    return reason("Reprotecting").equals("ReplicasDiffer");
+  }
+
+  public boolean hasDiverged() {
+    return is(SPLIT_BRAIN) && reason(SPLIT_BRAIN).equals("Diverged");
+  }
+
+  /** True if an emergency failover is known to need no confirmation. */
+  public boolean recoversUnattended() {
+    return reason(EMERGENCY).equals("Unattended") && notRecovered().isEmpty();
+  }
 }

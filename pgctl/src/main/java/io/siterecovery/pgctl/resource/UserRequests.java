@@ -18,82 +18,80 @@ import java.util.Map;
 /** Creates and edits the resources that request an operation in the user's name. */
 public final class UserRequests {
 
-    /** The control plane may update a request concurrently, so conflicts are retried. */
-    private static final int MAX_ATTEMPTS = 10;
+  /** The control plane may update a request concurrently, so conflicts are retried. */
+  private static final int MAX_ATTEMPTS = 10;
 
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** The user's timeouts, as annotations. */
-    public static Map<String, String> timeouts(Settings settings) {
-        Map<String, String> annotations = new HashMap<>();
-        for (var timeout : Settings.TIMEOUTS) {
-            Integer seconds = settings.seconds(timeout.getKey());
-            if (seconds != null) {
-                annotations.put(ApiGroups.PREFIX + timeout.getKey(), seconds.toString());
-            }
+  /** The user's timeouts, as annotations. */
+  public static Map<String, String> timeouts(Settings settings) {
+    Map<String, String> annotations = new HashMap<>();
+    for (var timeout : Settings.TIMEOUTS) {
+      Integer seconds = settings.seconds(timeout.getKey());
+      if (seconds != null) {
+        annotations.put(ApiGroups.PREFIX + timeout.getKey(), seconds.toString());
+      }
+    }
+    return annotations;
+  }
+
+  public static ObjectNode manifest(
+      ResourceKind kind,
+      String namespace,
+      String name,
+      Map<String, String> annotations,
+      JsonNode spec) {
+    ObjectNode manifest = ResourceJson.mapper().createObjectNode();
+    manifest.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
+    ObjectNode metadata =
+        manifest.putObject("metadata").put("name", name).put("namespace", namespace);
+    annotations.forEach(metadata.putObject("annotations")::put);
+    return manifest.set("spec", spec);
+  }
+
+  /** Retries once if the response is lost. The fixed name makes the retry idempotent. */
+  public static void create(ApiServer api, ResourceKind kind, ObjectNode manifest) {
+    api.user()
+        .ifPresent(
+            user -> manifest.withObject("/metadata/annotations").put(ApiGroups.ORDERED_BY, user));
+    String path = ApiServer.path(kind, manifest.at("/metadata/namespace").asText());
+    try {
+      api.create(path, manifest);
+    } catch (Failure e) {
+      if (e.kind() != Failure.Kind.UNREACHABLE) {
+        throw e;
+      }
+      try {
+        api.create(path, manifest);
+      } catch (Failure again) {
+        if (again.kind() != Failure.Kind.ALREADY_EXISTS) {
+          throw again;
         }
-        return annotations;
+      }
     }
+  }
 
-    public static ObjectNode manifest(
-            ResourceKind kind,
-            String namespace,
-            String name,
-            Map<String, String> annotations,
-            JsonNode spec) {
-        ObjectNode manifest = ResourceJson.mapper().createObjectNode();
-        manifest.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
-        ObjectNode metadata =
-                manifest.putObject("metadata").put("name", name).put("namespace", namespace);
-        annotations.forEach(metadata.putObject("annotations")::put);
-        return manifest.set("spec", spec);
-    }
-
-    /** Retries once if the response is lost. The fixed name makes the retry idempotent. */
-    public static void create(ApiServer api, ResourceKind kind, ObjectNode manifest) {
-        api.user()
-                .ifPresent(
-                        user ->
-                                manifest.withObject("/metadata/annotations")
-                                        .put(ApiGroups.ORDERED_BY, user));
-        String path = ApiServer.path(kind, manifest.at("/metadata/namespace").asText());
-        try {
-            api.create(path, manifest);
-        } catch (Failure e) {
-            if (e.kind() != Failure.Kind.UNREACHABLE) {
-                throw e;
-            }
-            try {
-                api.create(path, manifest);
-            } catch (Failure again) {
-                if (again.kind() != Failure.Kind.ALREADY_EXISTS) {
-                    throw again;
-                }
-            }
+  /** Sets a field of the spec to true. */
+  public static void set(ApiServer api, String path, String field) {
+    for (int attempt = 1; ; attempt++) {
+      ObjectNode latest = (ObjectNode) api.get(path);
+      latest.withObject("/spec").put(field, true);
+      try {
+        api.replace(path, latest);
+        return;
+      } catch (Failure e) {
+        if (e.kind() != Failure.Kind.CONFLICT || attempt == MAX_ATTEMPTS) {
+          throw e;
         }
+      }
     }
+  }
 
-    /** Sets a field of the spec to true. */
-    public static void set(ApiServer api, String path, String field) {
-        for (int attempt = 1; ; attempt++) {
-            ObjectNode latest = (ObjectNode) api.get(path);
-            latest.withObject("/spec").put(field, true);
-            try {
-                api.replace(path, latest);
-                return;
-            } catch (Failure e) {
-                if (e.kind() != Failure.Kind.CONFLICT || attempt == MAX_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
-    }
+  /** Generates a resource name from the group, the operation and the current time. */
+  public static String generateName(String group, String what) {
+    return group + "-" + what + "-" + TIME.format(Instant.now());
+  }
 
-    /** Generates a resource name from the group, the operation and the current time. */
-    public static String generateName(String group, String what) {
-        return group + "-" + what + "-" + TIME.format(Instant.now());
-    }
-
-    private UserRequests() {}
+  private UserRequests() {}
 }

@@ -15,121 +15,114 @@ import java.util.regex.Pattern;
  */
 public record Runbook(List<Section> sections) {
 
-    /** Marks a line of code, which is printed without wrapping. */
-    static final String CODE_INDENT = "    ";
+  /** Marks a line of code, which is printed without wrapping. */
+  static final String CODE_INDENT = "    ";
 
-    /** The content under one heading, split into table rows and text. */
-    record Section(String heading, List<Row> rows, List<String> text) {}
+  /** The content under one heading, split into table rows and text. */
+  record Section(String heading, List<Row> rows, List<String> text) {}
 
-    /**
-     * A table row.
-     *
-     * @param label the first cell
-     * @param terms the terms that the row explains
-     * @param cells all cells except the first
-     */
-    record Row(String label, List<String> terms, List<String> headings, List<String> cells) {}
+  /**
+   * A table row.
+   *
+   * @param label the first cell
+   * @param terms the terms that the row explains
+   * @param cells all cells except the first
+   */
+  record Row(String label, List<String> terms, List<String> headings, List<String> cells) {}
 
-    private static final Pattern CELL = Pattern.compile("(?<!\\\\)\\|");
-    private static final Pattern CODE = Pattern.compile("`([A-Za-z]+)`");
-    private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\([^)]+\\)");
+  private static final Pattern CELL = Pattern.compile("(?<!\\\\)\\|");
+  private static final Pattern CODE = Pattern.compile("`([A-Za-z]+)`");
+  private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\([^)]+\\)");
 
-    public static Runbook read() {
-        return of(page("runbook.md") + page("status.md"));
+  public static Runbook read() {
+    return of(page("runbook.md") + page("status.md"));
+  }
+
+  private static String page(String name) {
+    try (InputStream page = Runbook.class.getResourceAsStream("/" + name)) {
+      if (page == null) {
+        throw Failure.configuration(
+            "this build of pgctl does not include the runbook. See docs/" + name);
+      }
+      // Anchors keep older links working, and mean nothing in a terminal.
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8).replaceAll("<a id=.*\\R+", "");
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    private static String page(String name) {
-        try (InputStream page = Runbook.class.getResourceAsStream("/" + name)) {
-            if (page == null) {
-                throw Failure.configuration(
-                        "this build of pgctl does not include the runbook. See docs/" + name);
-            }
-            // Anchors keep older links working, and mean nothing in a terminal.
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8)
-                    .replaceAll("<a id=.*\\R+", "");
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    static Runbook of(String markdown) {
-        List<Section> sections = new ArrayList<>();
-        Section section = new Section("", new ArrayList<>(), new ArrayList<>());
-        List<String> headings = List.of();
-        boolean code = false;
-        for (String line : markdown.lines().toList()) {
-            if (line.startsWith("```")) {
-                code = !code;
-            } else if (code) {
-                section.text().add(CODE_INDENT + line);
-            } else if (line.startsWith("#")) {
-                sections.add(section);
-                section =
-                        new Section(
-                                line.replaceFirst("^#+ ", ""),
-                                new ArrayList<>(),
-                                new ArrayList<>());
-                headings = List.of();
-            } else if (!line.startsWith("|")) {
-                headings = List.of();
-                section.text().add(plain(line));
-            } else if (headings.isEmpty()) {
-                headings = cells(line);
-            } else if (!line.matches("[-:| ]+")) {
-                List<String> cells = cells(line);
-                section.rows()
-                        .add(
-                                new Row(
-                                        plain(cells.getFirst()),
-                                        CODE.matcher(cells.getFirst())
-                                                .results()
-                                                .map(term -> term.group(1))
-                                                .toList(),
-                                        headings.stream().skip(1).map(Runbook::plain).toList(),
-                                        cells.stream().skip(1).map(Runbook::plain).toList()));
-            }
-        }
+  static Runbook of(String markdown) {
+    List<Section> sections = new ArrayList<>();
+    Section section = new Section("", new ArrayList<>(), new ArrayList<>());
+    List<String> headings = List.of();
+    boolean code = false;
+    for (String line : markdown.lines().toList()) {
+      if (line.startsWith("```")) {
+        code = !code;
+      } else if (code) {
+        section.text().add(CODE_INDENT + line);
+      } else if (line.startsWith("#")) {
         sections.add(section);
-        return new Runbook(sections);
+        section = new Section(line.replaceFirst("^#+ ", ""), new ArrayList<>(), new ArrayList<>());
+        headings = List.of();
+      } else if (!line.startsWith("|")) {
+        headings = List.of();
+        section.text().add(plain(line));
+      } else if (headings.isEmpty()) {
+        headings = cells(line);
+      } else if (!line.matches("[-:| ]+")) {
+        List<String> cells = cells(line);
+        section
+            .rows()
+            .add(
+                new Row(
+                    plain(cells.getFirst()),
+                    CODE.matcher(cells.getFirst()).results().map(term -> term.group(1)).toList(),
+                    headings.stream().skip(1).map(Runbook::plain).toList(),
+                    cells.stream().skip(1).map(Runbook::plain).toList()));
+      }
     }
+    sections.add(section);
+    return new Runbook(sections);
+  }
 
-    private static List<String> cells(String line) {
-        String inner = line.substring(1, line.endsWith("|") ? line.length() - 1 : line.length());
-        return CELL.splitAsStream(inner).map(String::strip).toList();
-    }
+  private static List<String> cells(String line) {
+    String inner = line.substring(1, line.endsWith("|") ? line.length() - 1 : line.length());
+    return CELL.splitAsStream(inner).map(String::strip).toList();
+  }
 
-    private static String plain(String markdown) {
-        return LINK.matcher(markdown)
-                .replaceAll("$1")
-                .replace("`", "")
-                .replace("**", "")
-                .replace("\\|", "|");
-    }
+  private static String plain(String markdown) {
+    return LINK.matcher(markdown)
+        .replaceAll("$1")
+        .replace("`", "")
+        .replace("**", "")
+        .replace("\\|", "|");
+  }
 
-    /** The rows that explain a term. */
-    List<Row> rows(String term) {
-        return sections.stream()
-                .flatMap(section -> section.rows().stream())
-                .filter(row -> row.terms().stream().anyMatch(term::equalsIgnoreCase))
-                .toList();
-    }
+  /** The rows that explain a term. */
+  List<Row> rows(String term) {
+    return sections.stream()
+        .flatMap(section -> section.rows().stream())
+        .filter(row -> row.terms().stream().anyMatch(term::equalsIgnoreCase))
+        .toList();
+  }
 
-    /** The sections whose heading contains the term. */
-    List<Section> sections(String term) {
-        String wanted = term.toLowerCase(Locale.ROOT);
-        return sections.stream()
-                .filter(section -> section.heading().toLowerCase(Locale.ROOT).contains(wanted))
-                .toList();
-    }
+  /** The sections whose heading contains the term. */
+  List<Section> sections(String term) {
+    String wanted = term.toLowerCase(Locale.ROOT);
+    return sections.stream()
+        .filter(section -> section.heading().toLowerCase(Locale.ROOT).contains(wanted))
+        .toList();
+  }
 
-    /** All terms that have a row, sorted. */
-    public List<String> terms() {
-        return sections.stream()
-                .flatMap(section -> section.rows().stream())
-                .flatMap(row -> row.terms().stream())
-                .filter(term -> Character.isUpperCase(term.charAt(0)) && term.length() > 4)
-                .distinct()
-                .sorted()
-                .toList();
-    }
+  /** All terms that have a row, sorted. */
+  public List<String> terms() {
+    return sections.stream()
+        .flatMap(section -> section.rows().stream())
+        .flatMap(row -> row.terms().stream())
+        .filter(term -> Character.isUpperCase(term.charAt(0)) && term.length() > 4)
+        .distinct()
+        .sorted()
+        .toList();
+  }
 }

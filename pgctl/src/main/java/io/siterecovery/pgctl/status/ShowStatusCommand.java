@@ -15,43 +15,42 @@ import picocli.CommandLine.Option;
 
 /** {@code pgctl status}: reports problems and the commands that resolve them. */
 @Command(
-        name = "status",
-        description = "Show the status of all clusters and groups, and what to do next.")
+    name = "status",
+    description = "Show the status of all clusters and groups, and what to do next.")
 public final class ShowStatusCommand implements Callable<Integer> {
 
-    /** Has no effect. Accepted because the product documentation uses it. */
-    @Option(names = "--all-clusters", description = "Query all clusters. This is the default.")
-    boolean allClusters;
+  /** Has no effect. Accepted because the product documentation uses it. */
+  @Option(names = "--all-clusters", description = "Query all clusters. This is the default.")
+  boolean allClusters;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "json|yaml|jsonpath=…",
-            description = "Print the report in a machine-readable format.")
-    private OutputFormat format = OutputFormat.TABLE;
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "json|yaml|jsonpath=…",
+      description = "Print the report in a machine-readable format.")
+  private OutputFormat format = OutputFormat.TABLE;
 
-    @Option(
-            names = "--exit-code",
-            description = "Exit with code 1 if there is an error, such as a lost site.")
-    private boolean exitCode;
+  @Option(
+      names = "--exit-code",
+      description = "Exit with code 1 if there is an error, such as a lost site.")
+  private boolean exitCode;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Override
-    public Integer call() {
-        if (format.kind() == OutputFormat.Kind.NAME) {
-            throw new UsageError("status does not support -o name. Use -o json");
-        }
-        Terminal terminal = clusters.terminal();
-        clusters.useShortTimeout();
-        Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
-        StatusReport report =
-                new StatusReport(
-                        overview, StatusAdvice.of(overview, clusters.namespace), clusters::scoped);
-        if (format.raw()) {
-            terminal.document(format.of(List.of(report.json()), true));
-        } else {
-            report.print(terminal);
-        }
-        return exitCode && report.hasErrors() ? ExitCodes.FAILED : 0;
+  @Override
+  public Integer call() {
+    if (format.kind() == OutputFormat.Kind.NAME) {
+      throw new UsageError("status does not support -o name. Use -o json");
     }
+    Terminal terminal = clusters.terminal();
+    clusters.useShortTimeout();
+    Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
+    StatusReport report =
+        new StatusReport(overview, StatusAdvice.of(overview, clusters.namespace), clusters::scoped);
+    if (format.raw()) {
+      terminal.document(format.of(List.of(report.json()), true));
+    } else {
+      report.print(terminal);
+    }
+    return exitCode && report.hasErrors() ? ExitCodes.FAILED : 0;
+  }
 }

@@ -33,260 +33,230 @@ import org.jspecify.annotations.Nullable;
  */
 record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperator<String> scoped) {
 
-    private static final String NONE = "-";
-    private static final String OK = "OK";
-    private static final String UNKNOWN = "Unknown";
+  private static final String NONE = "-";
+  private static final String OK = "OK";
+  private static final String UNKNOWN = "Unknown";
 
-    boolean hasErrors() {
-        return findings.stream().anyMatch(one -> one.finding().severity().equals(Finding.CRITICAL));
-    }
+  boolean hasErrors() {
+    return findings.stream().anyMatch(one -> one.finding().severity().equals(Finding.CRITICAL));
+  }
 
-    /**
-     * What stands in for findings if there is nothing to report. Its severity exists only in pgctl.
-     */
-    private List<StatusAdvice> withSummary() {
-        boolean good =
-                !hasErrors()
-                        && overview.groups().stream()
-                                .allMatch(group -> groupStatus(group).equals(OK));
-        Stream<Finding> summary =
-                overview.groups().isEmpty()
-                        ? Stream.of(
-                                        Finding.of(
-                                                Finding.INFO,
-                                                "NoGroups",
-                                                null,
-                                                "There are no protection groups yet."))
-                                .filter(_ -> overview.allReachable())
-                        : Stream.of(
-                                        Finding.of(
-                                                OK,
-                                                "Ready",
-                                                null,
-                                                "All groups are ready for failover."))
-                                .filter(_ -> good);
-        return Stream.concat(
-                        summary.map(
-                                one -> new StatusAdvice(one, Optional.empty(), Optional.empty())),
-                        findings.stream())
-                .toList();
-    }
+  /**
+   * What stands in for findings if there is nothing to report. Its severity exists only in pgctl.
+   */
+  private List<StatusAdvice> withSummary() {
+    boolean good =
+        !hasErrors() && overview.groups().stream().allMatch(group -> groupStatus(group).equals(OK));
+    Stream<Finding> summary =
+        overview.groups().isEmpty()
+            ? Stream.of(
+                    Finding.of(
+                        Finding.INFO, "NoGroups", null, "There are no protection groups yet."))
+                .filter(_ -> overview.allReachable())
+            : Stream.of(Finding.of(OK, "Ready", null, "All groups are ready for failover."))
+                .filter(_ -> good);
+    return Stream.concat(
+            summary.map(one -> new StatusAdvice(one, Optional.empty(), Optional.empty())),
+            findings.stream())
+        .toList();
+  }
 
-    /** The reason of the group's worst finding. */
-    private String groupStatus(Group group) {
-        if (FrozenGroups.isFrozen(group)) {
-            return FrozenGroups.FROZEN;
-        }
-        if (isAtLostSite(group)) {
-            return "SiteDown";
-        }
-        if (overview.isStale(group) || group.status().findings() == null) {
-            return UNKNOWN;
-        }
-        return group.findings().stream()
-                .filter(one -> !one.severity().equals(Finding.INFO))
-                .map(Finding::reason)
-                .findFirst()
-                .orElse(group.isReady() ? OK : "InOperation");
+  /** The reason of the group's worst finding. */
+  private String groupStatus(Group group) {
+    if (FrozenGroups.isFrozen(group)) {
+      return FrozenGroups.FROZEN;
     }
+    if (isAtLostSite(group)) {
+      return "SiteDown";
+    }
+    if (overview.isStale(group) || group.status().findings() == null) {
+      return UNKNOWN;
+    }
+    return group.findings().stream()
+        .filter(one -> !one.severity().equals(Finding.INFO))
+        .map(Finding::reason)
+        .findFirst()
+        .orElse(group.isReady() ? OK : "InOperation");
+  }
 
-    private boolean isAtLostSite(Group group) {
-        return overview.activeSite(group).filter(overview::isLost).isPresent();
-    }
+  private boolean isAtLostSite(Group group) {
+    return overview.activeSite(group).filter(overview::isLost).isPresent();
+  }
 
-    /** That of a frozen group comes from its VMs. */
-    private Optional<Long> available(Group group) {
-        return group.available()
-                .filter(
-                        _ ->
-                                FrozenGroups.isFrozen(group)
-                                        || !(overview.isStale(group) || isAtLostSite(group)));
-    }
+  /** That of a frozen group comes from its VMs. */
+  private Optional<Long> available(Group group) {
+    return group
+        .available()
+        .filter(
+            _ -> FrozenGroups.isFrozen(group) || !(overview.isStale(group) || isAtLostSite(group)));
+  }
 
-    private String current(Group group, String value) {
-        return overview.isStale(group) && !FrozenGroups.isFrozen(group) ? UNKNOWN : value;
-    }
+  private String current(Group group, String value) {
+    return overview.isStale(group) && !FrozenGroups.isFrozen(group) ? UNKNOWN : value;
+  }
 
-    private Optional<SiteStatus> siteStatus(ClusterReply reply) {
-        boolean stale = overview.zones().stream().allMatch(zone -> zone.staleSince().isPresent());
-        return overview.siteStatus(reply.site())
-                .map(
-                        site ->
-                                stale
-                                        ? ProtectionZoneStatusSiteStatusBuilder.builder()
-                                                .name(site.name())
-                                                .verdict(UNKNOWN)
-                                                .since(
-                                                        overview.zones()
-                                                                .getFirst()
-                                                                .staleSince()
-                                                                .orElseThrow())
-                                                .build()
-                                        : site);
-    }
+  private Optional<SiteStatus> siteStatus(ClusterReply reply) {
+    boolean stale = overview.zones().stream().allMatch(zone -> zone.staleSince().isPresent());
+    return overview
+        .siteStatus(reply.site())
+        .map(
+            site ->
+                stale
+                    ? ProtectionZoneStatusSiteStatusBuilder.builder()
+                        .name(site.name())
+                        .verdict(UNKNOWN)
+                        .since(overview.zones().getFirst().staleSince().orElseThrow())
+                        .build()
+                    : site);
+  }
 
-    void print(Terminal terminal) {
-        clusterTable().lines().forEach(terminal::println);
-        if (!overview.groups().isEmpty()) {
-            terminal.println("");
-            groupTable().lines().forEach(terminal::println);
-        }
-        terminal.println("");
-        withSummary().forEach(advice -> print(terminal, advice));
-        overview.zones().stream()
-                .flatMap(
-                        zone ->
-                                zone
-                                        .staleSince()
-                                        .or(zone::reportedAt)
-                                        .map(at -> Duration.between(at, zone.readAt()))
-                                        .stream())
-                .max(Duration::compareTo)
-                .ifPresent(
-                        age -> {
-                            terminal.println("");
-                            terminal.println(
-                                    "Last confirmed %s ago."
-                                            .formatted(Timestamps.ago(Instant.now().minus(age))));
-                        });
+  void print(Terminal terminal) {
+    clusterTable().lines().forEach(terminal::println);
+    if (!overview.groups().isEmpty()) {
+      terminal.println("");
+      groupTable().lines().forEach(terminal::println);
     }
+    terminal.println("");
+    withSummary().forEach(advice -> print(terminal, advice));
+    overview.zones().stream()
+        .flatMap(
+            zone ->
+                zone
+                    .staleSince()
+                    .or(zone::reportedAt)
+                    .map(at -> Duration.between(at, zone.readAt()))
+                    .stream())
+        .max(Duration::compareTo)
+        .ifPresent(
+            age -> {
+              terminal.println("");
+              terminal.println(
+                  "Last confirmed %s ago.".formatted(Timestamps.ago(Instant.now().minus(age))));
+            });
+  }
 
-    private void print(Terminal terminal, StatusAdvice advice) {
-        Finding finding = advice.finding();
-        List<String> lines = advice.lines();
-        String deployment =
-                advice.deployment()
-                        .filter(_ -> overview.zones().size() > 1)
-                        .map(name -> "[" + name + "] ")
-                        .orElse("");
-        String age =
-                finding.severity().equals(Finding.CRITICAL) && finding.since() != null
-                        ? " (for " + Timestamps.ago(finding.since()) + ")"
-                        : "";
-        String text =
-                lines.stream()
-                        .skip(1)
-                        .map(line -> "\n" + line)
-                        .collect(Collectors.joining("", deployment + lines.getFirst() + age, ""));
-        switch (finding.severity()) {
-            case OK -> terminal.success(text);
-            case Finding.CRITICAL -> terminal.failure(text);
-            case Finding.WARNING -> terminal.warning(text);
-            default -> terminal.sentence("▶ ", "  ", text);
-        }
-        advice.next()
-                .map(next -> "  " + next.label() + ":  " + terminal.bold(command(next)))
-                .ifPresent(terminal::println);
+  private void print(Terminal terminal, StatusAdvice advice) {
+    Finding finding = advice.finding();
+    List<String> lines = advice.lines();
+    String deployment =
+        advice
+            .deployment()
+            .filter(_ -> overview.zones().size() > 1)
+            .map(name -> "[" + name + "] ")
+            .orElse("");
+    String age =
+        finding.severity().equals(Finding.CRITICAL) && finding.since() != null
+            ? " (for " + Timestamps.ago(finding.since()) + ")"
+            : "";
+    String text =
+        lines.stream()
+            .skip(1)
+            .map(line -> "\n" + line)
+            .collect(Collectors.joining("", deployment + lines.getFirst() + age, ""));
+    switch (finding.severity()) {
+      case OK -> terminal.success(text);
+      case Finding.CRITICAL -> terminal.failure(text);
+      case Finding.WARNING -> terminal.warning(text);
+      default -> terminal.sentence("▶ ", "  ", text);
     }
+    advice
+        .next()
+        .map(next -> "  " + next.label() + ":  " + terminal.bold(command(next)))
+        .ifPresent(terminal::println);
+  }
 
-    private String command(StatusAdvice.NextStep next) {
-        return scoped.apply(next.command());
-    }
+  private String command(StatusAdvice.NextStep next) {
+    return scoped.apply(next.command());
+  }
 
-    private Table clusterTable() {
-        Table table = new Table("CLUSTER", "ROLE", "API", "STATUS", "SINCE");
-        for (ClusterReply reply : overview.replies()) {
-            Optional<SiteStatus> status = siteStatus(reply);
-            table.row(
-                    reply.site().name(),
-                    reply.site().role().value(),
-                    reply.access(),
-                    status.map(
-                                    site ->
-                                            Boolean.TRUE.equals(site.checking())
-                                                    ? "Checking"
-                                                    : site.verdict())
-                            .orElse(NONE),
-                    status.map(SiteStatus::since).map(Timestamps::ago).orElse(NONE));
-        }
-        return table;
+  private Table clusterTable() {
+    Table table = new Table("CLUSTER", "ROLE", "API", "STATUS", "SINCE");
+    for (ClusterReply reply : overview.replies()) {
+      Optional<SiteStatus> status = siteStatus(reply);
+      table.row(
+          reply.site().name(),
+          reply.site().role().value(),
+          reply.access(),
+          status
+              .map(site -> Boolean.TRUE.equals(site.checking()) ? "Checking" : site.verdict())
+              .orElse(NONE),
+          status.map(SiteStatus::since).map(Timestamps::ago).orElse(NONE));
     }
+    return table;
+  }
 
-    private Table groupTable() {
-        Table table =
-                new Table(
-                        "GROUP",
-                        "DEPLOYMENT",
-                        "ACTIVE SITE",
-                        "VMS",
-                        "DATA",
-                        "FAILOVER",
-                        "EMERGENCY",
-                        "STATUS");
-        for (Group group : overview.groups()) {
-            String activeSite = group.activeSite();
-            table.row(
-                    group.id(),
-                    overview.deployment(group).orElse(NONE),
-                    activeSite == null ? NONE : activeSite,
-                    available(group).map(Object::toString).orElse("?") + "/" + group.size(),
-                    current(group, group.statusValue(ProtectionGroupStatus::syncState)),
-                    current(group, group.readiness()),
-                    current(group, group.reason(Group.EMERGENCY)),
-                    groupStatus(group));
-        }
-        return table;
+  private Table groupTable() {
+    Table table =
+        new Table(
+            "GROUP", "DEPLOYMENT", "ACTIVE SITE", "VMS", "DATA", "FAILOVER", "EMERGENCY", "STATUS");
+    for (Group group : overview.groups()) {
+      String activeSite = group.activeSite();
+      table.row(
+          group.id(),
+          overview.deployment(group).orElse(NONE),
+          activeSite == null ? NONE : activeSite,
+          available(group).map(Object::toString).orElse("?") + "/" + group.size(),
+          current(group, group.statusValue(ProtectionGroupStatus::syncState)),
+          current(group, group.readiness()),
+          current(group, group.reason(Group.EMERGENCY)),
+          groupStatus(group));
     }
+    return table;
+  }
 
-    /** Unknown values are null. */
-    JsonNode json() {
-        ObjectNode report = JsonNodeFactory.instance.objectNode().put("healthy", !hasErrors());
-        ArrayNode clusters = report.putArray("clusters");
-        overview.replies().forEach(reply -> cluster(clusters.addObject(), reply));
-        ArrayNode groups = report.putArray("groups");
-        overview.groups().forEach(group -> group(groups.addObject(), group));
-        overview.unprotectedVms().forEach(report.putArray("unprotectedVirtualMachines")::add);
-        ArrayNode all = report.putArray("findings");
-        for (StatusAdvice advice : withSummary()) {
-            Finding finding = advice.finding();
-            all.addObject()
-                    .<ObjectNode>setAll(ResourceJson.write(finding))
-                    .put(
-                            "severity",
-                            finding.severity().equals(Finding.CRITICAL)
-                                    ? "error"
-                                    : finding.severity().toLowerCase(Locale.ROOT))
-                    .put("deployment", advice.deployment().orElse(null))
-                    .put("message", String.join("\n", advice.lines()))
-                    .put(
-                            "command",
-                            advice.next()
-                                    .map(StatusAdvice.NextStep::forScripts)
-                                    .map(scoped)
-                                    .orElse(null));
-        }
-        return report;
+  /** Unknown values are null. */
+  JsonNode json() {
+    ObjectNode report = JsonNodeFactory.instance.objectNode().put("healthy", !hasErrors());
+    ArrayNode clusters = report.putArray("clusters");
+    overview.replies().forEach(reply -> cluster(clusters.addObject(), reply));
+    ArrayNode groups = report.putArray("groups");
+    overview.groups().forEach(group -> group(groups.addObject(), group));
+    overview.unprotectedVms().forEach(report.putArray("unprotectedVirtualMachines")::add);
+    ArrayNode all = report.putArray("findings");
+    for (StatusAdvice advice : withSummary()) {
+      Finding finding = advice.finding();
+      all.addObject()
+          .<ObjectNode>setAll(ResourceJson.write(finding))
+          .put(
+              "severity",
+              finding.severity().equals(Finding.CRITICAL)
+                  ? "error"
+                  : finding.severity().toLowerCase(Locale.ROOT))
+          .put("deployment", advice.deployment().orElse(null))
+          .put("message", String.join("\n", advice.lines()))
+          .put(
+              "command",
+              advice.next().map(StatusAdvice.NextStep::forScripts).map(scoped).orElse(null));
     }
+    return report;
+  }
 
-    private void cluster(ObjectNode json, ClusterReply reply) {
-        Optional<SiteStatus> status = siteStatus(reply);
-        json.put("name", reply.site().name())
-                .put("role", reply.site().role().value())
-                .put("api", reply.access())
-                .put("status", status.map(SiteStatus::verdict).orElse(null))
-                .put("since", status.map(SiteStatus::since).map(Object::toString).orElse(null));
-    }
+  private void cluster(ObjectNode json, ClusterReply reply) {
+    Optional<SiteStatus> status = siteStatus(reply);
+    json.put("name", reply.site().name())
+        .put("role", reply.site().role().value())
+        .put("api", reply.access())
+        .put("status", status.map(SiteStatus::verdict).orElse(null))
+        .put("since", status.map(SiteStatus::since).map(Object::toString).orElse(null));
+  }
 
-    private void group(ObjectNode json, Group group) {
-        json.put("namespace", group.namespace())
-                .put("name", group.name())
-                .put("deployment", overview.deployment(group).orElse(null))
-                .put("activeCluster", group.activeSite())
-                .put("virtualMachines", group.size())
-                .put("running", available(group).orElse(null))
-                .put("status", groupStatus(group))
-                .put(
-                        "syncState",
-                        known(current(group, group.statusValue(ProtectionGroupStatus::syncState))))
-                .put("readyForFailover", known(current(group, group.readiness())))
-                .put("readyForEmergency", known(current(group, group.reason(Group.EMERGENCY))))
-                .put("failbackPending", overview.isFailedOver(group));
-        group.notRecovered().stream()
-                .map(Group.Vm::name)
-                .forEach(json.putArray("notRecovered")::add);
-    }
+  private void group(ObjectNode json, Group group) {
+    json.put("namespace", group.namespace())
+        .put("name", group.name())
+        .put("deployment", overview.deployment(group).orElse(null))
+        .put("activeCluster", group.activeSite())
+        .put("virtualMachines", group.size())
+        .put("running", available(group).orElse(null))
+        .put("status", groupStatus(group))
+        .put(
+            "syncState", known(current(group, group.statusValue(ProtectionGroupStatus::syncState))))
+        .put("readyForFailover", known(current(group, group.readiness())))
+        .put("readyForEmergency", known(current(group, group.reason(Group.EMERGENCY))))
+        .put("failbackPending", overview.isFailedOver(group));
+    group.notRecovered().stream().map(Group.Vm::name).forEach(json.putArray("notRecovered")::add);
+  }
 
-    private static @Nullable String known(String value) {
-        return value.equals(NONE) ? null : value;
-    }
+  private static @Nullable String known(String value) {
+    return value.equals(NONE) ? null : value;
+  }
 }

@@ -36,163 +36,157 @@ import picocli.CommandLine.Parameters;
 
 /** {@code pgctl test}: runs a test failover at the standby site. */
 @Command(
-        name = "test",
-        description =
-                "Run a test failover: start copies of a group's VMs on the other cluster, check them, and remove them. Production is not affected.",
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:The test passed.",
-            "1:The test failed or was refused. Production was not changed.",
-            "2:Invalid command line.",
-            "5:Timed out waiting. The test continues."
-        })
+    name = "test",
+    description =
+        "Run a test failover: start copies of a group's VMs on the other cluster, check them, and remove them. Production is not affected.",
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:The test passed.",
+      "1:The test failed or was refused. Production was not changed.",
+      "2:Invalid command line.",
+      "5:Timed out waiting. The test continues."
+    })
 public final class TestCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "GROUP",
-            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
-    private String group = "";
+  @Parameters(
+      index = "0",
+      paramLabel = "GROUP",
+      description = "Name of the ProtectionGroup, or <namespace>/<name>.")
+  private String group = "";
 
-    @Option(
-            names = "--keep",
-            description = "Keep the test VMs for 24 hours so that you can inspect them.")
-    private boolean keep;
+  @Option(
+      names = "--keep",
+      description = "Keep the test VMs for 24 hours so that you can inspect them.")
+  private boolean keep;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Seconds.class,
-            description = "How long to wait. The test continues after a timeout.")
-    private @Nullable Integer timeout;
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description = "How long to wait. The test continues after a timeout.")
+  private @Nullable Integer timeout;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Override
-    public Integer call() {
-        GroupName name = GroupName.of(group, clusters.namespace());
-        Site site = other(name);
-        String test = UserRequests.generateName(name.name(), "test");
-        site.api()
-                .create(
-                        ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace()),
-                        manifest(site, name, test));
-        Terminal terminal = clusters.terminal();
-        terminal.println("Test failover " + test + " of " + name + " on " + site.name());
-        Optional<TestFailoverStatus> end;
-        try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
-            end =
-                    new ObjectWatch(site.api(), ResourceKind.TEST_FAILOVER, name.namespace(), test)
-                            .follow(printer, timeout, observed -> show(printer, status(observed)))
-                            .map(TestCommand::status);
-        }
-        String kubectl = clusters.kubectl(site.name());
-        String resource = " testfailover " + test + " -n " + name.namespace();
-        if (end.isEmpty()) {
-            terminal.failure("Timed out waiting, but the test continues");
-            terminal.println("  Check progress:  " + kubectl + " get" + resource);
-            return Outcome.TIMED_OUT.code();
-        }
-        int code = ended(terminal, end.get());
-        terminal.println(
-                "  Save the report:  "
-                        + clusters.scoped("pgctl test-report " + name)
-                        + " > report.html");
-        TestFailoverStatus status = end.get();
-        if (keep
-                && status.cluster() != null
-                && status.removedAt() == null
-                && !"CleaningUp".equals(status.phase())) {
-            terminal.println(
-                    "  List the test VMs:  "
-                            + kubectl
-                            + " get vm -n "
-                            + TestFailoverSpec.DEFAULT_NAMESPACE);
-            terminal.println("  Remove the test VMs:  " + kubectl + " delete" + resource);
-        }
-        return code;
+  @Override
+  public Integer call() {
+    GroupName name = GroupName.of(group, clusters.namespace());
+    Site site = other(name);
+    String test = UserRequests.generateName(name.name(), "test");
+    site.api()
+        .create(
+            ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace()),
+            manifest(site, name, test));
+    Terminal terminal = clusters.terminal();
+    terminal.println("Test failover " + test + " of " + name + " on " + site.name());
+    Optional<TestFailoverStatus> end;
+    try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
+      end =
+          new ObjectWatch(site.api(), ResourceKind.TEST_FAILOVER, name.namespace(), test)
+              .follow(printer, timeout, observed -> show(printer, status(observed)))
+              .map(TestCommand::status);
+    }
+    String kubectl = clusters.kubectl(site.name());
+    String resource = " testfailover " + test + " -n " + name.namespace();
+    if (end.isEmpty()) {
+      terminal.failure("Timed out waiting, but the test continues");
+      terminal.println("  Check progress:  " + kubectl + " get" + resource);
+      return Outcome.TIMED_OUT.code();
+    }
+    int code = ended(terminal, end.get());
+    terminal.println(
+        "  Save the report:  " + clusters.scoped("pgctl test-report " + name) + " > report.html");
+    TestFailoverStatus status = end.get();
+    if (keep
+        && status.cluster() != null
+        && status.removedAt() == null
+        && !"CleaningUp".equals(status.phase())) {
+      terminal.println(
+          "  List the test VMs:  " + kubectl + " get vm -n " + TestFailoverSpec.DEFAULT_NAMESPACE);
+      terminal.println("  Remove the test VMs:  " + kubectl + " delete" + resource);
+    }
+    return code;
+  }
+
+  /** The cluster on which the group is not active. */
+  private Site other(GroupName name) {
+    List<Site> free =
+        clusters.workloads().stream()
+            .filter(site -> !read(site, name).isActiveHere())
+            .sorted(Comparator.comparing(site -> site.role() != Site.Role.DR))
+            .toList();
+    if (free.isEmpty()) {
+      throw new Failure(
+          Failure.Kind.REFUSED,
+          name
+              + " is active on this cluster, but a test runs on the standby cluster. Select that one with"
+              + " --context or --kubeconfig");
+    }
+    return free.getFirst();
+  }
+
+  private Group read(Site site, GroupName name) {
+    try {
+      return Groups.read(site, name);
+    } catch (Failure e) {
+      throw e.kind() == Failure.Kind.NOT_FOUND
+          ? new Failure(e.kind(), Groups.notFoundMessage(clusters, name))
+          : e;
+    }
+  }
+
+  private ObjectNode manifest(Site site, GroupName name, String test) {
+    ObjectNode manifest = JsonNodeFactory.instance.objectNode();
+    manifest.put("apiVersion", ResourceKind.TEST_FAILOVER.apiVersion());
+    manifest.put("kind", ResourceKind.TEST_FAILOVER.kind());
+    ObjectNode metadata = manifest.putObject("metadata").put("name", test);
+    site.api()
+        .user()
+        .ifPresent(user -> metadata.putObject("annotations").put(ApiGroups.ORDERED_BY, user));
+    ObjectNode spec = manifest.putObject("spec");
+    spec.putObject("protectionGroupRef").put("name", name.name());
+    spec.put("cleanupPolicy", keep ? "Manual" : "Automatic");
+    return manifest;
+  }
+
+  private static void line(
+      Terminal terminal, String subject, String state, @Nullable String message) {
+    String line = subject + ": " + Objects.requireNonNullElse(message, state);
+    if (state.equals("Failed")) {
+      terminal.failure(line);
+    } else {
+      terminal.success(line);
+    }
+  }
+
+  private int ended(Terminal terminal, TestFailoverStatus status) {
+    boolean works = "Succeeded".equals(status.result());
+    for (var vm : orEmpty(status.virtualMachines())) {
+      line(terminal, vm.name(), vm.state(), vm.message());
+    }
+    if (status.report() != null) {
+      for (var probe : orEmpty(status.report().probes())) {
+        line(terminal, "probe " + probe.name(), probe.state(), probe.message());
+      }
+    }
+    String message = Objects.requireNonNullElse(status.message(), "");
+    if (works) {
+      terminal.success(message);
+    } else {
+      terminal.failure(message);
     }
 
-    /** The cluster on which the group is not active. */
-    private Site other(GroupName name) {
-        List<Site> free =
-                clusters.workloads().stream()
-                        .filter(site -> !read(site, name).isActiveHere())
-                        .sorted(Comparator.comparing(site -> site.role() != Site.Role.DR))
-                        .toList();
-        if (free.isEmpty()) {
-            throw new Failure(
-                    Failure.Kind.REFUSED,
-                    name
-                            + " is active on this cluster, but a test runs on the standby cluster. Select that one with"
-                            + " --context or --kubeconfig");
-        }
-        return free.getFirst();
-    }
+    return works ? Outcome.SUCCEEDED.code() : Outcome.REFUSED.code();
+  }
 
-    private Group read(Site site, GroupName name) {
-        try {
-            return Groups.read(site, name);
-        } catch (Failure e) {
-            throw e.kind() == Failure.Kind.NOT_FOUND
-                    ? new Failure(e.kind(), Groups.notFoundMessage(clusters, name))
-                    : e;
-        }
-    }
+  /** Returns whether the test has finished. */
+  private static boolean show(ProgressPrinter printer, TestFailoverStatus status) {
+    boolean finished = status.result() != null;
+    printer.phase(finished ? null : status.phase(), status.message());
+    return finished;
+  }
 
-    private ObjectNode manifest(Site site, GroupName name, String test) {
-        ObjectNode manifest = JsonNodeFactory.instance.objectNode();
-        manifest.put("apiVersion", ResourceKind.TEST_FAILOVER.apiVersion());
-        manifest.put("kind", ResourceKind.TEST_FAILOVER.kind());
-        ObjectNode metadata = manifest.putObject("metadata").put("name", test);
-        site.api()
-                .user()
-                .ifPresent(
-                        user -> metadata.putObject("annotations").put(ApiGroups.ORDERED_BY, user));
-        ObjectNode spec = manifest.putObject("spec");
-        spec.putObject("protectionGroupRef").put("name", name.name());
-        spec.put("cleanupPolicy", keep ? "Manual" : "Automatic");
-        return manifest;
-    }
-
-    private static void line(
-            Terminal terminal, String subject, String state, @Nullable String message) {
-        String line = subject + ": " + Objects.requireNonNullElse(message, state);
-        if (state.equals("Failed")) {
-            terminal.failure(line);
-        } else {
-            terminal.success(line);
-        }
-    }
-
-    private int ended(Terminal terminal, TestFailoverStatus status) {
-        boolean works = "Succeeded".equals(status.result());
-        for (var vm : orEmpty(status.virtualMachines())) {
-            line(terminal, vm.name(), vm.state(), vm.message());
-        }
-        if (status.report() != null) {
-            for (var probe : orEmpty(status.report().probes())) {
-                line(terminal, "probe " + probe.name(), probe.state(), probe.message());
-            }
-        }
-        String message = Objects.requireNonNullElse(status.message(), "");
-        if (works) {
-            terminal.success(message);
-        } else {
-            terminal.failure(message);
-        }
-
-        return works ? Outcome.SUCCEEDED.code() : Outcome.REFUSED.code();
-    }
-
-    /** Returns whether the test has finished. */
-    private static boolean show(ProgressPrinter printer, TestFailoverStatus status) {
-        boolean finished = status.result() != null;
-        printer.phase(finished ? null : status.phase(), status.message());
-        return finished;
-    }
-
-    private static TestFailoverStatus status(JsonNode test) {
-        return LenientRecords.status(test, TestFailoverStatus.class);
-    }
+  private static TestFailoverStatus status(JsonNode test) {
+    return LenientRecords.status(test, TestFailoverStatus.class);
+  }
 }

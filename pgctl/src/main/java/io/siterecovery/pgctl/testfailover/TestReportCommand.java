@@ -27,114 +27,105 @@ import picocli.CommandLine.Parameters;
 
 /** {@code pgctl test-report}: prints the report of a group's test failover. */
 @Command(
-        name = "test-report",
-        description = "Print the report of a group's latest test failover as an HTML page.")
+    name = "test-report",
+    description = "Print the report of a group's latest test failover as an HTML page.")
 public final class TestReportCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "GROUP",
-            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
-    private String group = "";
+  @Parameters(
+      index = "0",
+      paramLabel = "GROUP",
+      description = "Name of the ProtectionGroup, or <namespace>/<name>.")
+  private String group = "";
 
-    @Option(
-            names = "--name",
-            paramLabel = "TEST",
-            description = "Name of the TestFailover (default: the one that finished last).")
-    private @Nullable String name;
+  @Option(
+      names = "--name",
+      paramLabel = "TEST",
+      description = "Name of the TestFailover (default: the one that finished last).")
+  private @Nullable String name;
 
-    @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters = new Connection();
 
-    @Option(
-            names = "--deployment",
-            paramLabel = "NAME",
-            description = "Deployment of the group. Required if the name is ambiguous.")
-    void deployment(String deployment) {
-        clusters.deployment = deployment;
+  @Option(
+      names = "--deployment",
+      paramLabel = "NAME",
+      description = "Deployment of the group. Required if the name is ambiguous.")
+  void deployment(String deployment) {
+    clusters.deployment = deployment;
+  }
+
+  /** The clusters that could not be read, each with the reason. */
+  private final List<String> unread = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    GroupName tested = GroupName.of(group, clusters.namespace());
+    List<JsonNode> tests =
+        tests(tested).stream()
+            .filter(test -> tested.toString().equals(status(test).group()))
+            .filter(test -> status(test).finishedAt() != null)
+            .filter(test -> name == null || name.equals(nameOf(test)))
+            .toList();
+    List<String> deployments =
+        tests.stream()
+            .filter(test -> !test.at("/metadata/namespace").asText().equals(tested.namespace()))
+            .map(PlanOptions::deploymentOf)
+            .distinct()
+            .toList();
+    if (deployments.size() > 1) {
+      throw DeploymentChoice.ambiguous("group " + tested, deployments);
     }
-
-    /** The clusters that could not be read, each with the reason. */
-    private final List<String> unread = new ArrayList<>();
-
-    @Override
-    public Integer call() {
-        GroupName tested = GroupName.of(group, clusters.namespace());
-        List<JsonNode> tests =
-                tests(tested).stream()
-                        .filter(test -> tested.toString().equals(status(test).group()))
-                        .filter(test -> status(test).finishedAt() != null)
-                        .filter(test -> name == null || name.equals(nameOf(test)))
-                        .toList();
-        List<String> deployments =
-                tests.stream()
-                        .filter(
-                                test ->
-                                        !test.at("/metadata/namespace")
-                                                .asText()
-                                                .equals(tested.namespace()))
-                        .map(PlanOptions::deploymentOf)
-                        .distinct()
-                        .toList();
-        if (deployments.size() > 1) {
-            throw DeploymentChoice.ambiguous("group " + tested, deployments);
-        }
-        JsonNode latest =
-                tests.stream()
-                        .max(
-                                Comparator.comparing(
-                                        test -> Objects.requireNonNull(status(test).finishedAt())))
-                        .orElseThrow(() -> notFound(tested));
-        if (name == null) {
-            unread.forEach(
-                    why -> clusters.terminal().error("pgctl: a newer test may exist: " + why));
-        }
-        clusters.terminal()
-                .document(
-                        ReportPage.render(
-                                ReportDocument.ofTest(
-                                        nameOf(latest),
-                                        latest.at("/metadata/uid").asText(),
-                                        ResourceJson.spec(latest, TestFailoverSpec.class),
-                                        ResourceJson.status(latest, TestFailoverStatus.class)
-                                                .orElseThrow())));
-        return 0;
+    JsonNode latest =
+        tests.stream()
+            .max(Comparator.comparing(test -> Objects.requireNonNull(status(test).finishedAt())))
+            .orElseThrow(() -> notFound(tested));
+    if (name == null) {
+      unread.forEach(why -> clusters.terminal().error("pgctl: a newer test may exist: " + why));
     }
+    clusters
+        .terminal()
+        .document(
+            ReportPage.render(
+                ReportDocument.ofTest(
+                    nameOf(latest),
+                    latest.at("/metadata/uid").asText(),
+                    ResourceJson.spec(latest, TestFailoverSpec.class),
+                    ResourceJson.status(latest, TestFailoverStatus.class).orElseThrow())));
+    return 0;
+  }
 
-    /** A test is requested at a site, or on the quorum cluster by the console and by schedules. */
-    private List<JsonNode> tests(GroupName tested) {
-        List<JsonNode> tests = new ArrayList<>();
-        for (Site site : clusters.sites()) {
-            try {
-                List<JsonNode> found =
-                        site.hasWorkloads()
-                                ? site.api().list(ResourceKind.TEST_FAILOVER, tested.namespace())
-                                : new PlanOptions(clusters).list(ResourceKind.TEST_FAILOVER, "");
-                tests.addAll(found);
-            } catch (Failure e) {
-                unread.add(e.sentence());
-            }
-        }
-        return tests;
+  /** A test is requested at a site, or on the quorum cluster by the console and by schedules. */
+  private List<JsonNode> tests(GroupName tested) {
+    List<JsonNode> tests = new ArrayList<>();
+    for (Site site : clusters.sites()) {
+      try {
+        List<JsonNode> found =
+            site.hasWorkloads()
+                ? site.api().list(ResourceKind.TEST_FAILOVER, tested.namespace())
+                : new PlanOptions(clusters).list(ResourceKind.TEST_FAILOVER, "");
+        tests.addAll(found);
+      } catch (Failure e) {
+        unread.add(e.sentence());
+      }
     }
+    return tests;
+  }
 
-    private Failure notFound(GroupName tested) {
-        String what =
-                "no finished test%s of %s was found"
-                        .formatted(name == null ? "" : " " + Failure.quoted(name), tested);
-        return new Failure(
-                Failure.Kind.NOT_FOUND,
-                unread.isEmpty()
-                        ? what
-                                + ". To test the group, run: "
-                                + clusters.scoped("pgctl test " + tested)
-                        : what + ", but not all clusters could be read: " + unread.getFirst());
-    }
+  private Failure notFound(GroupName tested) {
+    String what =
+        "no finished test%s of %s was found"
+            .formatted(name == null ? "" : " " + Failure.quoted(name), tested);
+    return new Failure(
+        Failure.Kind.NOT_FOUND,
+        unread.isEmpty()
+            ? what + ". To test the group, run: " + clusters.scoped("pgctl test " + tested)
+            : what + ", but not all clusters could be read: " + unread.getFirst());
+  }
 
-    private static String nameOf(JsonNode test) {
-        return test.at("/metadata/name").asText();
-    }
+  private static String nameOf(JsonNode test) {
+    return test.at("/metadata/name").asText();
+  }
 
-    private static TestFailoverStatus status(JsonNode test) {
-        return LenientRecords.status(test, TestFailoverStatus.class);
-    }
+  private static TestFailoverStatus status(JsonNode test) {
+    return LenientRecords.status(test, TestFailoverStatus.class);
+  }
 }

@@ -13,33 +13,32 @@ import java.util.Map;
 
 /** Builds the VMs and the fence of the group {@code staging/shop} at one site. */
 final class SiteObjects {
-    private final Map<String, JsonNode> vms = new HashMap<>();
-    private final ObjectNode fence = ResourceJson.mapper().createObjectNode();
+  private final Map<String, JsonNode> vms = new HashMap<>();
+  private final ObjectNode fence = ResourceJson.mapper().createObjectNode();
 
-    /**
-     * @param token epoch and term, such as {@code 3/1}
-     */
-    SiteObjects vm(String name, String token, String runStrategy, String power) {
-        ObjectNode vm = ResourceJson.mapper().createObjectNode();
-        ObjectNode annotations =
-                vm.withObject("/metadata/annotations")
-                        .put(ApiGroups.CLAIM, "prod/staging.shop/" + token);
-        if (!power.isEmpty()) {
-            annotations.put(ApiGroups.POWER, power);
-        }
-        vm.withObject("/spec").put("runStrategy", runStrategy);
-        vm.withObject("/status")
-                .put("printableStatus", runStrategy.equals("Halted") ? "Stopped" : "Running");
-        vms.put(name, vm);
-        return this;
+  /**
+   * @param token epoch and term, such as {@code 3/1}
+   */
+  SiteObjects vm(String name, String token, String runStrategy, String power) {
+    ObjectNode vm = ResourceJson.mapper().createObjectNode();
+    ObjectNode annotations =
+        vm.withObject("/metadata/annotations").put(ApiGroups.CLAIM, "prod/staging.shop/" + token);
+    if (!power.isEmpty()) {
+      annotations.put(ApiGroups.POWER, power);
     }
+    vm.withObject("/spec").put("runStrategy", runStrategy);
+    vm.withObject("/status")
+        .put("printableStatus", runStrategy.equals("Halted") ? "Stopped" : "Running");
+    vms.put(name, vm);
+    return this;
+  }
 
-    SiteObjects fenced(String... names) {
-        List.of(names).forEach(name -> fence.put(name, "prod/staging.shop/1/1"));
-        return this;
-    }
+  SiteObjects fenced(String... names) {
+    List.of(names).forEach(name -> fence.put(name, "prod/staging.shop/1/1"));
+    return this;
+  }
 
-    GroupAtSite at(String cluster, ClusterReplies.Draft group) {
-        return new GroupAtSite(new Group(cluster, group.json()), vms, fence);
-    }
+  GroupAtSite at(String cluster, ClusterReplies.Draft group) {
+    return new GroupAtSite(new Group(cluster, group.json()), vms, fence);
+  }
 }

@@ -11,38 +11,38 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OutcomeTest {
 
-    /** Columns: the state, the conditions that are True at the end, and the exit code. */
-    @ParameterizedTest
-    @CsvSource({
-        "Completed, LockHeld Granted TargetRunning, 0",
-        "Failed, '', 1",
-        "Failed, LockHeld RolledBack, 3",
-        "Failed, LockHeld, 3",
-        "Failed, LockHeld Granted, 4"
-    })
-    void the_exit_code_shows_which_site_owns_the_group(String state, String held, int code) {
-        List<Condition> conditions =
-                Stream.of(held.split(" ", -1))
-                        .filter(type -> !type.isEmpty())
-                        .map(type -> new Condition(type, "True", "R", "", null, null))
-                        .toList();
-        FailoverStatus status =
-                new FailoverStatus(
-                        null,
-                        null,
-                        null,
-                        state,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        conditions);
-        assertThat(Outcome.of(status).code()).isEqualTo(code);
-    }
+  /** Columns: the state, the conditions that are True at the end, and the exit code. */
+  @ParameterizedTest
+  @CsvSource({
+    "Completed, LockHeld Granted TargetRunning, 0",
+    "Failed, '', 1",
+    "Failed, LockHeld RolledBack, 3",
+    "Failed, LockHeld, 3",
+    "Failed, LockHeld Granted, 4"
+  })
+  void the_exit_code_shows_which_site_owns_the_group(String state, String held, int code) {
+    List<Condition> conditions =
+        Stream.of(held.split(" ", -1))
+            .filter(type -> !type.isEmpty())
+            .map(type -> new Condition(type, "True", "R", "", null, null))
+            .toList();
+    FailoverStatus status =
+        new FailoverStatus(
+            null,
+            null,
+            null,
+            state,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            conditions);
+    assertThat(Outcome.of(status).code()).isEqualTo(code);
+  }
 }

@@ -32,168 +32,153 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How {@code pgctl status} shows the findings of the control plane. */
 class StatusAdviceTest {
 
-    private static final String RECOVER = "pgctl failover --all --from cluster1 --emergency";
-    private static final Subject WEB = Subject.group("staging", "web");
-    private static final Finding CANNOT_WRITE =
-            Finding.of(Finding.CRITICAL, "CannotWrite", WEB, "cannot write")
-                    .withAction(Action.emergencyTo(Action.FAIL_OVER, "cluster2", false));
+  private static final String RECOVER = "pgctl failover --all --from cluster1 --emergency";
+  private static final Subject WEB = Subject.group("staging", "web");
+  private static final Finding CANNOT_WRITE =
+      Finding.of(Finding.CRITICAL, "CannotWrite", WEB, "cannot write")
+          .withAction(Action.emergencyTo(Action.FAIL_OVER, "cluster2", false));
 
-    private final ClusterReplies.Draft web =
-            group("web", "cluster1").vm("Running").ready().set("syncState", "InSync");
+  private final ClusterReplies.Draft web =
+      group("web", "cluster1").vm("Running").ready().set("syncState", "InSync");
 
-    @Test
-    void without_findings_all_groups_are_reported_as_ready() {
-        JsonNode json = report(reachable(PRIMARY, web), reachable(DR), quorum(healthy()));
-        assertThat(json.path("findings").findValuesAsText("severity")).containsExactly("ok");
-        assertThat(json.at("/groups/0/status").asText()).isEqualTo("OK");
-    }
+  @Test
+  void without_findings_all_groups_are_reported_as_ready() {
+    JsonNode json = report(reachable(PRIMARY, web), reachable(DR), quorum(healthy()));
+    assertThat(json.path("findings").findValuesAsText("severity")).containsExactly("ok");
+    assertThat(json.at("/groups/0/status").asText()).isEqualTo("OK");
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "FailOver, pgctl failover web -n staging --to cluster2",
-        "FailBack, pgctl failback --all",
-        "Repair, pgctl reprotect web -n staging --discard",
-        "Approve, pgctl plan approve web --step dr",
-        "Decide, pgctl plan watch web",
-        "WatchFailover, pgctl watch dr -n dr-prod",
-        "ReplaceCredential, pgctl deployment replace-credential prod --site dr",
-        "Explain, pgctl explain CannotWrite",
-        "OfALaterRelease,"
-    })
-    void an_action_is_a_command(String type, String command) {
-        Finding finding =
-                CANNOT_WRITE.withAction(new Action(type, "cluster2", "dr", null, null, null));
-        assertThat(
-                        report(reachable(PRIMARY, web), quorum(healthy(finding)))
-                                .at("/findings/0/command")
-                                .textValue())
-                .isEqualTo(command);
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "FailOver, pgctl failover web -n staging --to cluster2",
+    "FailBack, pgctl failback --all",
+    "Repair, pgctl reprotect web -n staging --discard",
+    "Approve, pgctl plan approve web --step dr",
+    "Decide, pgctl plan watch web",
+    "WatchFailover, pgctl watch dr -n dr-prod",
+    "ReplaceCredential, pgctl deployment replace-credential prod --site dr",
+    "Explain, pgctl explain CannotWrite",
+    "OfALaterRelease,"
+  })
+  void an_action_is_a_command(String type, String command) {
+    Finding finding = CANNOT_WRITE.withAction(new Action(type, "cluster2", "dr", null, null, null));
+    assertThat(
+            report(reachable(PRIMARY, web), quorum(healthy(finding)))
+                .at("/findings/0/command")
+                .textValue())
+        .isEqualTo(command);
+  }
 
-    @Test
-    void deployments_that_share_a_lost_site_get_one_command_which_confirms_for_both() {
-        assertThat(
-                        commands(
-                                unreachable(PRIMARY),
-                                reachable(DR, web),
-                                quorum(lost("a", "cluster1", false), lost("b", "cluster1", true))))
-                .containsExactly(RECOVER + " --force");
-        assertThat(
-                        commands(
-                                unreachable(PRIMARY),
-                                reachable(DR, web),
-                                quorum(lost("a", "cluster1", false))))
-                .containsExactly(RECOVER);
-    }
+  @Test
+  void deployments_that_share_a_lost_site_get_one_command_which_confirms_for_both() {
+    assertThat(
+            commands(
+                unreachable(PRIMARY),
+                reachable(DR, web),
+                quorum(lost("a", "cluster1", false), lost("b", "cluster1", true))))
+        .containsExactly(RECOVER + " --force");
+    assertThat(
+            commands(
+                unreachable(PRIMARY), reachable(DR, web), quorum(lost("a", "cluster1", false))))
+        .containsExactly(RECOVER);
+  }
 
-    @Test
-    void a_command_has_the_names_that_pgctl_knows() {
-        assertThat(
-                        commands(
-                                unreachable(PRIMARY),
-                                reachable(DR),
-                                quorum(lost("prod", "east", false))))
-                .containsExactly(RECOVER);
-    }
+  @Test
+  void a_command_has_the_names_that_pgctl_knows() {
+    assertThat(commands(unreachable(PRIMARY), reachable(DR), quorum(lost("prod", "east", false))))
+        .containsExactly(RECOVER);
+  }
 
-    @Test
-    void deployments_on_other_clusters_and_other_namespaces_are_left_out() {
-        Overview overview =
-                overview(
-                        reachable(PRIMARY),
-                        reachable(DR),
-                        quorum(healthy(CANNOT_WRITE), lost("other", "east", false)));
-        assertThat(StatusAdvice.of(overview, "staging"))
-                .extracting(StatusAdvice::finding)
-                .containsExactly(CANNOT_WRITE);
-        assertThat(StatusAdvice.of(overview, "shop")).isEmpty();
-    }
+  @Test
+  void deployments_on_other_clusters_and_other_namespaces_are_left_out() {
+    Overview overview =
+        overview(
+            reachable(PRIMARY),
+            reachable(DR),
+            quorum(healthy(CANNOT_WRITE), lost("other", "east", false)));
+    assertThat(StatusAdvice.of(overview, "staging"))
+        .extracting(StatusAdvice::finding)
+        .containsExactly(CANNOT_WRITE);
+    assertThat(StatusAdvice.of(overview, "shop")).isEmpty();
+  }
 
-    @Test
-    void a_user_without_the_quorum_cluster_gets_the_findings_of_the_groups() {
-        assertThat(commands(unreachable(PRIMARY), reachable(DR, web)))
-                .containsExactly(RECOVER + " --force");
-        JsonNode json = report(reachable(PRIMARY, web.finding(CANNOT_WRITE)));
-        assertThat(json.at("/findings/0/command").asText())
-                .isEqualTo("pgctl failover web -n staging --to cluster2 --emergency");
-        assertThat(json.at("/groups/0/status").asText()).isEqualTo("CannotWrite");
-    }
+  @Test
+  void a_user_without_the_quorum_cluster_gets_the_findings_of_the_groups() {
+    assertThat(commands(unreachable(PRIMARY), reachable(DR, web)))
+        .containsExactly(RECOVER + " --force");
+    JsonNode json = report(reachable(PRIMARY, web.finding(CANNOT_WRITE)));
+    assertThat(json.at("/findings/0/command").asText())
+        .isEqualTo("pgctl failover web -n staging --to cluster2 --emergency");
+    assertThat(json.at("/groups/0/status").asText()).isEqualTo("CannotWrite");
+  }
 
-    @Test
-    void a_rejected_login_is_not_reported_as_a_lost_site() {
-        ClusterReply refuses =
-                new ClusterReply(
-                        PRIMARY,
-                        Optional.of(new Failure(Failure.Kind.UNAUTHORIZED, "log in again")),
-                        List.of(),
-                        List.of(),
-                        List.of());
-        assertThat(
-                        report(refuses, reachable(DR, web), reachable(QUORUM))
-                                .path("findings")
-                                .findValuesAsText("reason"))
-                .containsExactly("Unauthorized");
-    }
+  @Test
+  void a_rejected_login_is_not_reported_as_a_lost_site() {
+    ClusterReply refuses =
+        new ClusterReply(
+            PRIMARY,
+            Optional.of(new Failure(Failure.Kind.UNAUTHORIZED, "log in again")),
+            List.of(),
+            List.of(),
+            List.of());
+    assertThat(
+            report(refuses, reachable(DR, web), reachable(QUORUM))
+                .path("findings")
+                .findValuesAsText("reason"))
+        .containsExactly("Unauthorized");
+  }
 
-    @Test
-    void no_group_is_healthy_while_the_control_plane_is_not_reporting() {
-        Zone zone = healthy();
-        JsonNode json =
-                report(
-                        reachable(PRIMARY, web),
-                        reachable(DR),
-                        quorum(new Zone(zone.object().json(), zone.readAt().plusSeconds(61))));
-        assertThat(json.at("/findings/0/reason").asText()).isEqualTo("ControlPlaneDown");
-        assertThat(json.at("/groups/0/running").isNull()).isTrue();
-        assertThat(json.toString())
-                .doesNotContain("Healthy", "InSync", "\"Ready\"", "\"OK\"", "true");
-    }
+  @Test
+  void no_group_is_healthy_while_the_control_plane_is_not_reporting() {
+    Zone zone = healthy();
+    JsonNode json =
+        report(
+            reachable(PRIMARY, web),
+            reachable(DR),
+            quorum(new Zone(zone.object().json(), zone.readAt().plusSeconds(61))));
+    assertThat(json.at("/findings/0/reason").asText()).isEqualTo("ControlPlaneDown");
+    assertThat(json.at("/groups/0/running").isNull()).isTrue();
+    assertThat(json.toString()).doesNotContain("Healthy", "InSync", "\"Ready\"", "\"OK\"", "true");
+  }
 
-    @Test
-    void commands_keep_the_options_of_the_call() {
-        Connection clusters = new Connection();
-        clusters.namespace = "staging";
-        clusters.options.kubeconfig = Path.of("it's here");
-        Overview lost =
-                overview(
-                        unreachable(PRIMARY),
-                        reachable(DR, web),
-                        quorum(lost("prod", "cluster1", true)));
-        List<StatusAdvice> findings = StatusAdvice.of(lost, "staging");
-        JsonNode json = new StatusReport(lost, findings, clusters::scoped).json();
-        assertThat(findings.getFirst().next())
-                .map(StatusAdvice.NextStep::command)
-                .contains(RECOVER);
-        assertThat(json.path("healthy").asBoolean(true)).isFalse();
-        assertThat(json.at("/groups/0/running").isNull()).isTrue();
-        assertThat(json.at("/findings/0/severity").asText()).isEqualTo("error");
-        assertThat(json.at("/findings/0/command").asText())
-                .isEqualTo(RECOVER + " --force -n staging --kubeconfig 'it'\\''s here'");
-    }
+  @Test
+  void commands_keep_the_options_of_the_call() {
+    Connection clusters = new Connection();
+    clusters.namespace = "staging";
+    clusters.options.kubeconfig = Path.of("it's here");
+    Overview lost =
+        overview(unreachable(PRIMARY), reachable(DR, web), quorum(lost("prod", "cluster1", true)));
+    List<StatusAdvice> findings = StatusAdvice.of(lost, "staging");
+    JsonNode json = new StatusReport(lost, findings, clusters::scoped).json();
+    assertThat(findings.getFirst().next()).map(StatusAdvice.NextStep::command).contains(RECOVER);
+    assertThat(json.path("healthy").asBoolean(true)).isFalse();
+    assertThat(json.at("/groups/0/running").isNull()).isTrue();
+    assertThat(json.at("/findings/0/severity").asText()).isEqualTo("error");
+    assertThat(json.at("/findings/0/command").asText())
+        .isEqualTo(RECOVER + " --force -n staging --kubeconfig 'it'\\''s here'");
+  }
 
-    private static Zone healthy(Finding... findings) {
-        return reporting(zone("prod", "cluster1", "Healthy", "cluster2", "Healthy"), findings);
-    }
+  private static Zone healthy(Finding... findings) {
+    return reporting(zone("prod", "cluster1", "Healthy", "cluster2", "Healthy"), findings);
+  }
 
-    private static Zone lost(String deployment, String site, boolean confirm) {
-        return reporting(
-                zone(deployment, site, "SiteDown", "west", "Healthy"),
-                Finding.of(Finding.CRITICAL, "SiteDown", Subject.site(site), "down")
-                        .withAction(Action.emergencyTo(Action.RECOVER_SITE, "west", confirm)));
-    }
+  private static Zone lost(String deployment, String site, boolean confirm) {
+    return reporting(
+        zone(deployment, site, "SiteDown", "west", "Healthy"),
+        Finding.of(Finding.CRITICAL, "SiteDown", Subject.site(site), "down")
+            .withAction(Action.emergencyTo(Action.RECOVER_SITE, "west", confirm)));
+  }
 
-    private static JsonNode report(ClusterReply... replies) {
-        return new StatusReport(
-                        overview(replies),
-                        StatusAdvice.of(overview(replies), null),
-                        command -> command)
-                .json();
-    }
+  private static JsonNode report(ClusterReply... replies) {
+    return new StatusReport(
+            overview(replies), StatusAdvice.of(overview(replies), null), command -> command)
+        .json();
+  }
 
-    private static List<String> commands(ClusterReply... replies) {
-        return StatusAdvice.of(overview(replies), null).stream()
-                .flatMap(one -> one.next().stream())
-                .map(StatusAdvice.NextStep::forScripts)
-                .toList();
-    }
+  private static List<String> commands(ClusterReply... replies) {
+    return StatusAdvice.of(overview(replies), null).stream()
+        .flatMap(one -> one.next().stream())
+        .map(StatusAdvice.NextStep::forScripts)
+        .toList();
+  }
 }

@@ -6,14 +6,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The limiters of a process, one for each physical cluster that it calls. */
 public final class ClusterCallLimiters {
 
-    private final Map<String, ClusterCallLimiter> bySite = new ConcurrentHashMap<>();
+  private final Map<String, ClusterCallLimiter> bySite = new ConcurrentHashMap<>();
 
-    /**
-     * The limiter of a physical cluster.
-     *
-     * @param siteId first characters of the UID of its kube-system namespace
-     */
-    ClusterCallLimiter of(String siteId) {
-        return bySite.computeIfAbsent(siteId, _ -> new ClusterCallLimiter());
-    }
+  /**
+   * The limiter of a physical cluster.
+   *
+   * @param siteId first characters of the UID of its kube-system namespace
+   */
+  ClusterCallLimiter of(String siteId) {
+    return bySite.computeIfAbsent(siteId, _ -> new ClusterCallLimiter());
+  }
 }

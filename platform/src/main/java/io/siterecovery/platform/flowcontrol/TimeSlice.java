@@ -12,25 +12,25 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  */
 public final class TimeSlice {
 
-    private static final long SLICE = Duration.ofMillis(2).toNanos();
+  private static final long SLICE = Duration.ofMillis(2).toNanos();
 
-    private static final VirtualThreadSchedulerMXBean SCHEDULER =
-            ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+  private static final VirtualThreadSchedulerMXBean SCHEDULER =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
 
-    private long used;
+  private long used;
 
-    /** Runs work; afterwards waiting threads run first if the slice is used up. */
-    public void run(Runnable work) {
-        long begun = System.nanoTime();
-        work.run();
-        used += System.nanoTime() - begun;
-        if (used >= SLICE) {
-            used = 0;
-            if (Thread.currentThread().isVirtual() && SCHEDULER.getQueuedVirtualThreadCount() > 0) {
-                // Thread.yield() is not enough: the scheduler continues with the same thread while
-                // others wait in another queue.
-                LockSupport.parkNanos(1);
-            }
-        }
+  /** Runs work; afterwards waiting threads run first if the slice is used up. */
+  public void run(Runnable work) {
+    long begun = System.nanoTime();
+    work.run();
+    used += System.nanoTime() - begun;
+    if (used >= SLICE) {
+      used = 0;
+      if (Thread.currentThread().isVirtual() && SCHEDULER.getQueuedVirtualThreadCount() > 0) {
+        // Thread.yield() is not enough: the scheduler continues with the same thread while
+        // others wait in another queue.
+        LockSupport.parkNanos(1);
+      }
     }
+  }
 }

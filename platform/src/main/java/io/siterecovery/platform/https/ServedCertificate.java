@@ -17,37 +17,37 @@ import org.slf4j.LoggerFactory;
  */
 public record ServedCertificate(Certificate files) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ServedCertificate.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ServedCertificate.class);
 
-    /** Certificates are renewed days before they expire. */
-    private static final Duration RELOAD_INTERVAL = Duration.ofHours(1);
+  /** Certificates are renewed days before they expire. */
+  private static final Duration RELOAD_INTERVAL = Duration.ofHours(1);
 
-    public HttpServerOptions on(HttpServerOptions options) {
-        return options.setSsl(true).setKeyCertOptions(read());
-    }
+  public HttpServerOptions on(HttpServerOptions options) {
+    return options.setSsl(true).setKeyCertOptions(read());
+  }
 
-    public void reloadPeriodically(Vertx vertx, HttpServer server) {
-        vertx.setPeriodic(RELOAD_INTERVAL.toMillis(), _ -> renew(server));
-    }
+  public void reloadPeriodically(Vertx vertx, HttpServer server) {
+    vertx.setPeriodic(RELOAD_INTERVAL.toMillis(), _ -> renew(server));
+  }
 
-    /**
-     * Reads the files again. New connections use the new certificate. If that fails, the old one
-     * stays in use.
-     */
-    Future<?> renew(HttpServer server) {
-        return server.updateSSLOptions(new ServerSSLOptions().setKeyCertOptions(read()), true)
-                .onFailure(
-                        e ->
-                                LOG.atWarn()
-                                        .addKeyValue("file", files.chain())
-                                        .addKeyValue("reason", e.getMessage())
-                                        .log(
-                                                "failed to reload the TLS certificate; still using the previous one"));
-    }
+  /**
+   * Reads the files again. New connections use the new certificate. If that fails, the old one
+   * stays in use.
+   */
+  Future<?> renew(HttpServer server) {
+    return server
+        .updateSSLOptions(new ServerSSLOptions().setKeyCertOptions(read()), true)
+        .onFailure(
+            e ->
+                LOG.atWarn()
+                    .addKeyValue("file", files.chain())
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to reload the TLS certificate; still using the previous one"));
+  }
 
-    private PemKeyCertOptions read() {
-        return new PemKeyCertOptions()
-                .setCertPath(files.chain().toString())
-                .setKeyPath(files.key().toString());
-    }
+  private PemKeyCertOptions read() {
+    return new PemKeyCertOptions()
+        .setCertPath(files.chain().toString())
+        .setKeyPath(files.key().toString());
+  }
 }

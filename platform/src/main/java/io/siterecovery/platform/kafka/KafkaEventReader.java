@@ -47,321 +47,321 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaEventReader implements EventReader {
 
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaEventReader.class);
-    private static final Duration POLL = Duration.ofMillis(500);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(5);
-    private static final Duration OFFSETS_TIMEOUT = Duration.ofDays(1);
+  private static final Logger LOG = LoggerFactory.getLogger(KafkaEventReader.class);
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(5);
+  private static final Duration OFFSETS_TIMEOUT = Duration.ofDays(1);
 
-    /** Header of a parked record: the reason why it was parked. */
-    static final String REASON = "siterecovery-poison-reason";
+  /** Header of a parked record: the reason why it was parked. */
+  static final String REASON = "siterecovery-poison-reason";
 
-    /** Header of a parked record: its topic and offset. */
-    static final String ORIGIN = "siterecovery-poison-origin";
+  /** Header of a parked record: its topic and offset. */
+  static final String ORIGIN = "siterecovery-poison-origin";
 
-    private final Vertx vertx;
-    private final Context context;
-    private final KafkaConsumer<String, byte[]> consumer;
-    private final TopicOffsets offsets;
-    private final KafkaEventWriter writer;
-    private final MeterRegistry metrics;
-    private final Meters totals;
-    private final Map<String, TopicReading> topics = new HashMap<>();
-    private final List<TopicSubscription> added = new ArrayList<>();
+  private final Vertx vertx;
+  private final Context context;
+  private final KafkaConsumer<String, byte[]> consumer;
+  private final TopicOffsets offsets;
+  private final KafkaEventWriter writer;
+  private final MeterRegistry metrics;
+  private final Meters totals;
+  private final Map<String, TopicReading> topics = new HashMap<>();
+  private final List<TopicSubscription> added = new ArrayList<>();
 
-    /**
-     * Topics whose subscriptions may have closed, filled up or emptied. Only these are checked
-     * after a poll.
-     */
-    private final Set<TopicReading> changedTopics = new HashSet<>();
+  /**
+   * Topics whose subscriptions may have closed, filled up or emptied. Only these are checked after
+   * a poll.
+   */
+  private final Set<TopicReading> changedTopics = new HashSet<>();
 
-    private boolean assignmentChanged;
-    private boolean polling;
-    private boolean changesPending;
-    private boolean closed;
+  private boolean assignmentChanged;
+  private boolean polling;
+  private boolean changesPending;
+  private boolean closed;
 
-    KafkaEventReader(
-            Vertx vertx,
-            Configuration.Kafka kafka,
-            TopicOffsets offsets,
-            KafkaEventWriter writer,
-            MeterRegistry metrics) {
-        this.vertx = vertx;
-        this.offsets = offsets;
-        this.writer = writer;
-        this.metrics = metrics;
-        this.totals = new Meters(metrics, Map.of());
-        this.consumer =
-                KafkaConsumer.create(
-                        vertx,
-                        KafkaSettings.consumer(kafka),
-                        new StringDeserializer(),
-                        new ByteArrayDeserializer());
-        this.context = vertx.getOrCreateContext();
-    }
+  KafkaEventReader(
+      Vertx vertx,
+      Configuration.Kafka kafka,
+      TopicOffsets offsets,
+      KafkaEventWriter writer,
+      MeterRegistry metrics) {
+    this.vertx = vertx;
+    this.offsets = offsets;
+    this.writer = writer;
+    this.metrics = metrics;
+    this.totals = new Meters(metrics, Map.of());
+    this.consumer =
+        KafkaConsumer.create(
+            vertx,
+            KafkaSettings.consumer(kafka),
+            new StringDeserializer(),
+            new ByteArrayDeserializer());
+    this.context = vertx.getOrCreateContext();
+  }
 
-    @Override
-    public Subscription subscribe(
-            String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-        TopicSubscription subscription =
-                new TopicSubscription(
-                        topic, tenant, vertx.getOrCreateContext(), handler, this::changed);
-        context.runOnContext(
-                start -> {
-                    added.add(subscription);
-                    applyChanges();
-                });
-        offsets.range(topic, OFFSETS_TIMEOUT)
-                .onSuccess(range -> subscription.caughtUpAt(range.first(), range.end()));
-        return subscription;
-    }
+  @Override
+  public Subscription subscribe(
+      String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
+    TopicSubscription subscription =
+        new TopicSubscription(topic, tenant, vertx.getOrCreateContext(), handler, this::changed);
+    context.runOnContext(
+        start -> {
+          added.add(subscription);
+          applyChanges();
+        });
+    offsets
+        .range(topic, OFFSETS_TIMEOUT)
+        .onSuccess(range -> subscription.caughtUpAt(range.first(), range.end()));
+    return subscription;
+  }
 
-    Future<Void> close() {
-        context.runOnContext(start -> closed = true);
-        consumer.unwrap().wakeup();
-        return consumer.close();
-    }
+  Future<Void> close() {
+    context.runOnContext(start -> closed = true);
+    consumer.unwrap().wakeup();
+    return consumer.close();
+  }
 
-    /** A subscription was closed, or has room again. */
-    private void changed(TopicSubscription subscription) {
-        context.runOnContext(
-                start -> {
-                    TopicReading reading = topics.get(subscription.topic());
-                    if (reading != null) {
-                        changedTopics.add(reading);
-                    }
-                    applyChanges();
-                });
-    }
-
-    /** Applies changes of subscriptions; ends the running poll for it. */
-    private void applyChanges() {
-        if (polling) {
-            changesPending = true;
-            consumer.unwrap().wakeup();
-        } else {
-            next();
-        }
-    }
-
-    private void next() {
-        if (closed || polling) {
-            return;
-        }
-        polling = true;
-        changesPending = false;
-        Future<Void> applied = apply();
-        boolean idle = readable().findAny().isEmpty();
-        // The client completes these on its own thread, but our state belongs to our context.
-        applied.compose(ready -> idle ? Future.succeededFuture() : consumer.poll(POLL))
-                .onComplete(result -> context.runOnContext(now -> polled(result, idle)));
-    }
-
-    private void polled(AsyncResult<KafkaConsumerRecords<String, byte[]>> result, boolean idle) {
-        polling = false;
-        if (closed) {
-            return;
-        }
-        if (result.succeeded()) {
-            if (result.result() != null) {
-                result.result().records().forEach(this::read);
-                if (!result.result().isEmpty()) {
-                    writer.probe().delivered();
-                }
-            }
-        } else if (!(result.cause() instanceof WakeupException)) {
-            failed(result.cause());
-            return;
-        }
-        if (!idle || changesPending) {
-            next();
-        }
-    }
-
-    private Future<Void> apply() {
-        Set<TopicPartition> rewind = addSubscriptions();
-        removeClosed();
-        Future<Void> applied = Future.succeededFuture();
-        if (assignmentChanged) {
-            assignmentChanged = false;
-            Set<TopicPartition> assigned = new HashSet<>();
-            readable().forEach(reading -> assigned.add(reading.partition()));
-            applied = applied.compose(done -> consumer.assign(assigned));
-        }
-        if (!rewind.isEmpty()) {
-            applied = applied.compose(done -> consumer.seekToBeginning(rewind));
-        }
-        for (TopicReading reading : changedTopics) {
-            if (reading.refused()) {
-                continue;
-            }
-            if (reading.shouldPause()) {
-                applied = applied.compose(done -> consumer.pause(reading.partition()));
-            } else if (reading.shouldResume()) {
-                applied = applied.compose(done -> consumer.resume(reading.partition()));
-            }
-        }
-        changedTopics.clear();
-        return applied;
-    }
-
-    /**
-     * Adds new subscriptions. This happens only between two polls. A record that was polled before
-     * the rewind would make them skip the records before it.
-     *
-     * @return topics that must be read from their start again
-     */
-    private Set<TopicPartition> addSubscriptions() {
-        Set<TopicPartition> rewind = new HashSet<>();
-        for (TopicSubscription subscription : added) {
-            TopicReading reading = topics.get(subscription.topic());
-            if (reading == null) {
-                reading = new TopicReading(subscription.topic(), meters(subscription));
-                topics.put(subscription.topic(), reading);
-                assignmentChanged = true;
-            } else if (!reading.refused()) {
-                reading.rewound();
-                rewind.add(reading.partition());
-            }
-            reading.subscriptions().add(subscription);
+  /** A subscription was closed, or has room again. */
+  private void changed(TopicSubscription subscription) {
+    context.runOnContext(
+        start -> {
+          TopicReading reading = topics.get(subscription.topic());
+          if (reading != null) {
             changedTopics.add(reading);
+          }
+          applyChanges();
+        });
+  }
+
+  /** Applies changes of subscriptions; ends the running poll for it. */
+  private void applyChanges() {
+    if (polling) {
+      changesPending = true;
+      consumer.unwrap().wakeup();
+    } else {
+      next();
+    }
+  }
+
+  private void next() {
+    if (closed || polling) {
+      return;
+    }
+    polling = true;
+    changesPending = false;
+    Future<Void> applied = apply();
+    boolean idle = readable().findAny().isEmpty();
+    // The client completes these on its own thread, but our state belongs to our context.
+    applied
+        .compose(ready -> idle ? Future.succeededFuture() : consumer.poll(POLL))
+        .onComplete(result -> context.runOnContext(now -> polled(result, idle)));
+  }
+
+  private void polled(AsyncResult<KafkaConsumerRecords<String, byte[]>> result, boolean idle) {
+    polling = false;
+    if (closed) {
+      return;
+    }
+    if (result.succeeded()) {
+      if (result.result() != null) {
+        result.result().records().forEach(this::read);
+        if (!result.result().isEmpty()) {
+          writer.probe().delivered();
         }
-        added.clear();
-        return rewind;
+      }
+    } else if (!(result.cause() instanceof WakeupException)) {
+      failed(result.cause());
+      return;
     }
-
-    private Meters meters(TopicSubscription subscription) {
-        String tenant = subscription.tenant();
-        return new Meters(
-                metrics,
-                Map.of(
-                        Metric.Label.TENANT,
-                        tenant == null ? "" : tenant,
-                        Metric.Label.TOPIC,
-                        subscription.topic()));
+    if (!idle || changesPending) {
+      next();
     }
+  }
 
-    private void removeClosed() {
-        for (TopicReading reading : List.copyOf(changedTopics)) {
-            reading.subscriptions().removeIf(TopicSubscription::isClosed);
-            if (reading.subscriptions().isEmpty()) {
-                topics.remove(reading.partition().getTopic());
-                changedTopics.remove(reading);
-                reading.meters().close();
-                assignmentChanged = true;
-            }
-        }
+  private Future<Void> apply() {
+    Set<TopicPartition> rewind = addSubscriptions();
+    removeClosed();
+    Future<Void> applied = Future.succeededFuture();
+    if (assignmentChanged) {
+      assignmentChanged = false;
+      Set<TopicPartition> assigned = new HashSet<>();
+      readable().forEach(reading -> assigned.add(reading.partition()));
+      applied = applied.compose(done -> consumer.assign(assigned));
     }
-
-    private Stream<TopicReading> readable() {
-        return topics.values().stream().filter(reading -> !reading.refused());
+    if (!rewind.isEmpty()) {
+      applied = applied.compose(done -> consumer.seekToBeginning(rewind));
     }
-
-    private void failed(Throwable cause) {
-        if (cause instanceof TopicAuthorizationException refused) {
-            for (String topic : refused.unauthorizedTopics()) {
-                refuse(topic);
-            }
-        }
-        LOG.atWarn()
-                .addKeyValue("reason", KafkaLogin.reason(cause))
-                .log("reading from Kafka failed; retrying");
-        vertx.setTimer(RETRY_DELAY.toMillis(), fired -> context.runOnContext(now -> next()));
+    for (TopicReading reading : changedTopics) {
+      if (reading.refused()) {
+        continue;
+      }
+      if (reading.shouldPause()) {
+        applied = applied.compose(done -> consumer.pause(reading.partition()));
+      } else if (reading.shouldResume()) {
+        applied = applied.compose(done -> consumer.resume(reading.partition()));
+      }
     }
+    changedTopics.clear();
+    return applied;
+  }
 
-    private void refuse(String topic) {
-        TopicReading reading = topics.get(topic);
-        if (reading == null) {
-            return;
-        }
-        reading.refuse(true);
+  /**
+   * Adds new subscriptions. This happens only between two polls. A record that was polled before
+   * the rewind would make them skip the records before it.
+   *
+   * @return topics that must be read from their start again
+   */
+  private Set<TopicPartition> addSubscriptions() {
+    Set<TopicPartition> rewind = new HashSet<>();
+    for (TopicSubscription subscription : added) {
+      TopicReading reading = topics.get(subscription.topic());
+      if (reading == null) {
+        reading = new TopicReading(subscription.topic(), meters(subscription));
+        topics.put(subscription.topic(), reading);
         assignmentChanged = true;
-        vertx.timer(RETRY_AFTER_REFUSAL.toMillis(), TimeUnit.MILLISECONDS)
-                .onComplete(
-                        fired ->
-                                context.runOnContext(
-                                        now -> {
-                                            reading.refuse(false);
-                                            assignmentChanged = true;
-                                            applyChanges();
-                                        }));
+      } else if (!reading.refused()) {
+        reading.rewound();
+        rewind.add(reading.partition());
+      }
+      reading.subscriptions().add(subscription);
+      changedTopics.add(reading);
     }
+    added.clear();
+    return rewind;
+  }
 
-    private void read(ConsumerRecord<String, byte[]> record) {
-        TopicReading reading = topics.get(record.topic());
-        if (reading == null) {
-            return;
-        }
-        if (reading.startsOver(record.offset(), record.timestamp())) {
-            LOG.atWarn()
-                    .addKeyValue("topic", record.topic())
-                    .log("topic was recreated; reading it from the beginning");
-        }
-        try {
-            ReceivedEvent event = event(record);
-            reading.subscriptions().forEach(subscription -> subscription.offer(event));
-            changedTopics.add(reading);
-        } catch (EventCodec.Unreadable unreadable) {
-            if (reading.park(record.offset())) {
-                park(reading, record, String.valueOf(unreadable.getMessage()));
-            }
-            reading.skip(record.offset());
-        }
-    }
+  private Meters meters(TopicSubscription subscription) {
+    String tenant = subscription.tenant();
+    return new Meters(
+        metrics,
+        Map.of(
+            Metric.Label.TENANT,
+            tenant == null ? "" : tenant,
+            Metric.Label.TOPIC,
+            subscription.topic()));
+  }
 
-    private static ReceivedEvent event(ConsumerRecord<String, byte[]> record)
-            throws EventCodec.Unreadable {
-        Map<String, String> headers = new HashMap<>();
-        for (Header header : record.headers()) {
-            if (header.value() != null) {
-                headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8));
-            }
-        }
-        byte[] value = record.value();
-        String key = record.key() == null ? "" : record.key();
-        Record data =
-                value == null
-                        ? null
-                        : EventCodec.decode(headers.getOrDefault("ce_type", "(none)"), value);
-        return new ReceivedEvent(
-                record.topic(),
-                key,
-                record.offset(),
-                Instant.ofEpochMilli(record.timestamp()),
-                data,
-                headers,
-                value == null ? ValueChecksum.NONE : ValueChecksum.of(value));
+  private void removeClosed() {
+    for (TopicReading reading : List.copyOf(changedTopics)) {
+      reading.subscriptions().removeIf(TopicSubscription::isClosed);
+      if (reading.subscriptions().isEmpty()) {
+        topics.remove(reading.partition().getTopic());
+        changedTopics.remove(reading);
+        reading.meters().close();
+        assignmentChanged = true;
+      }
     }
+  }
 
-    private void park(TopicReading reading, ConsumerRecord<String, byte[]> record, String reason) {
-        reading.meters().count(Metric.POISON_RECORDS, Map.of());
-        totals.count(Metric.ALL_POISON_RECORDS, Map.of());
-        if (reading.mayLog(System.nanoTime())) {
-            LOG.atWarn()
-                    .addKeyValue("tenant", reading.tenant())
-                    .addKeyValue("topic", record.topic())
-                    .addKeyValue("offset", record.offset())
-                    .addKeyValue("reason", reason)
-                    .log("skipping a record that matches no schema");
-        }
-        String tenant = reading.tenant();
-        if (tenant == null) {
-            return;
-        }
-        Map<String, byte[]> headers = new LinkedHashMap<>();
-        for (Header header : record.headers()) {
-            headers.put(header.key(), header.value() == null ? new byte[0] : header.value());
-        }
-        headers.put(REASON, reason.getBytes(StandardCharsets.UTF_8));
-        String origin = record.topic() + "@" + record.offset();
-        headers.put(ORIGIN, origin.getBytes(StandardCharsets.UTF_8));
-        writer.send(Topics.poison(tenant), record.key(), record.value(), headers)
-                .onFailure(
-                        failure ->
-                                LOG.atError()
-                                        .addKeyValue("tenant", tenant)
-                                        .addKeyValue("origin", origin)
-                                        .log(
-                                                "failed to copy an invalid record to the poison topic"));
+  private Stream<TopicReading> readable() {
+    return topics.values().stream().filter(reading -> !reading.refused());
+  }
+
+  private void failed(Throwable cause) {
+    if (cause instanceof TopicAuthorizationException refused) {
+      for (String topic : refused.unauthorizedTopics()) {
+        refuse(topic);
+      }
     }
+    LOG.atWarn()
+        .addKeyValue("reason", KafkaLogin.reason(cause))
+        .log("reading from Kafka failed; retrying");
+    vertx.setTimer(RETRY_DELAY.toMillis(), fired -> context.runOnContext(now -> next()));
+  }
+
+  private void refuse(String topic) {
+    TopicReading reading = topics.get(topic);
+    if (reading == null) {
+      return;
+    }
+    reading.refuse(true);
+    assignmentChanged = true;
+    vertx
+        .timer(RETRY_AFTER_REFUSAL.toMillis(), TimeUnit.MILLISECONDS)
+        .onComplete(
+            fired ->
+                context.runOnContext(
+                    now -> {
+                      reading.refuse(false);
+                      assignmentChanged = true;
+                      applyChanges();
+                    }));
+  }
+
+  private void read(ConsumerRecord<String, byte[]> record) {
+    TopicReading reading = topics.get(record.topic());
+    if (reading == null) {
+      return;
+    }
+    if (reading.startsOver(record.offset(), record.timestamp())) {
+      LOG.atWarn()
+          .addKeyValue("topic", record.topic())
+          .log("topic was recreated; reading it from the beginning");
+    }
+    try {
+      ReceivedEvent event = event(record);
+      reading.subscriptions().forEach(subscription -> subscription.offer(event));
+      changedTopics.add(reading);
+    } catch (EventCodec.Unreadable unreadable) {
+      if (reading.park(record.offset())) {
+        park(reading, record, String.valueOf(unreadable.getMessage()));
+      }
+      reading.skip(record.offset());
+    }
+  }
+
+  private static ReceivedEvent event(ConsumerRecord<String, byte[]> record)
+      throws EventCodec.Unreadable {
+    Map<String, String> headers = new HashMap<>();
+    for (Header header : record.headers()) {
+      if (header.value() != null) {
+        headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8));
+      }
+    }
+    byte[] value = record.value();
+    String key = record.key() == null ? "" : record.key();
+    Record data =
+        value == null ? null : EventCodec.decode(headers.getOrDefault("ce_type", "(none)"), value);
+    return new ReceivedEvent(
+        record.topic(),
+        key,
+        record.offset(),
+        Instant.ofEpochMilli(record.timestamp()),
+        data,
+        headers,
+        value == null ? ValueChecksum.NONE : ValueChecksum.of(value));
+  }
+
+  private void park(TopicReading reading, ConsumerRecord<String, byte[]> record, String reason) {
+    reading.meters().count(Metric.POISON_RECORDS, Map.of());
+    totals.count(Metric.ALL_POISON_RECORDS, Map.of());
+    if (reading.mayLog(System.nanoTime())) {
+      LOG.atWarn()
+          .addKeyValue("tenant", reading.tenant())
+          .addKeyValue("topic", record.topic())
+          .addKeyValue("offset", record.offset())
+          .addKeyValue("reason", reason)
+          .log("skipping a record that matches no schema");
+    }
+    String tenant = reading.tenant();
+    if (tenant == null) {
+      return;
+    }
+    Map<String, byte[]> headers = new LinkedHashMap<>();
+    for (Header header : record.headers()) {
+      headers.put(header.key(), header.value() == null ? new byte[0] : header.value());
+    }
+    headers.put(REASON, reason.getBytes(StandardCharsets.UTF_8));
+    String origin = record.topic() + "@" + record.offset();
+    headers.put(ORIGIN, origin.getBytes(StandardCharsets.UTF_8));
+    writer
+        .send(Topics.poison(tenant), record.key(), record.value(), headers)
+        .onFailure(
+            failure ->
+                LOG.atError()
+                    .addKeyValue("tenant", tenant)
+                    .addKeyValue("origin", origin)
+                    .log("failed to copy an invalid record to the poison topic"));
+  }
 }

@@ -15,41 +15,41 @@ import org.slf4j.LoggerFactory;
  */
 final class LazyProducer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
 
-    private final Supplier<Producer<String, byte[]>> opening;
-    private @Nullable Producer<String, byte[]> opened;
-    private boolean closed;
+  private final Supplier<Producer<String, byte[]>> opening;
+  private @Nullable Producer<String, byte[]> opened;
+  private boolean closed;
 
-    LazyProducer(Supplier<Producer<String, byte[]>> opening) {
-        this.opening = opening;
+  LazyProducer(Supplier<Producer<String, byte[]>> opening) {
+    this.opening = opening;
+  }
+
+  synchronized Producer<String, byte[]> get() {
+    if (closed) {
+      throw new IllegalStateException("closed");
     }
-
-    synchronized Producer<String, byte[]> get() {
-        if (closed) {
-            throw new IllegalStateException("closed");
-        }
-        if (opened == null) {
-            opened = opening.get();
-        }
-        return opened;
+    if (opened == null) {
+      opened = opening.get();
     }
+    return opened;
+  }
 
-    /** Closes a producer that has failed, unless it was replaced already. */
-    synchronized void discard(Producer<String, byte[]> producer, Throwable cause) {
-        if (producer.equals(opened) && !closed) {
-            LOG.atWarn()
-                    .addKeyValue("reason", KafkaLogin.reason(cause))
-                    .log("Kafka producer failed; it will be recreated for the next record");
-            opened = null;
-            producer.close(Duration.ZERO);
-        }
+  /** Closes a producer that has failed, unless it was replaced already. */
+  synchronized void discard(Producer<String, byte[]> producer, Throwable cause) {
+    if (producer.equals(opened) && !closed) {
+      LOG.atWarn()
+          .addKeyValue("reason", KafkaLogin.reason(cause))
+          .log("Kafka producer failed; it will be recreated for the next record");
+      opened = null;
+      producer.close(Duration.ZERO);
     }
+  }
 
-    synchronized void close(Duration timeout) {
-        closed = true;
-        if (opened != null) {
-            opened.close(timeout);
-        }
+  synchronized void close(Duration timeout) {
+    closed = true;
+    if (opened != null) {
+      opened.close(timeout);
     }
+  }
 }

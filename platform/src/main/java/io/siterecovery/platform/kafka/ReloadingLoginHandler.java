@@ -17,43 +17,41 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
  */
 public final class ReloadingLoginHandler implements AuthenticateCallbackHandler {
 
-    /** The setting with the folder of the files. */
-    static final String FOLDER = "site.recovery.login.folder";
+  /** The setting with the folder of the files. */
+  static final String FOLDER = "site.recovery.login.folder";
 
-    private Path folder = Path.of("");
+  private Path folder = Path.of("");
 
-    /** The login with which the client was opened. It replaces files that do not exist. */
-    private Map<String, ?> first = Map.of();
+  /** The login with which the client was opened. It replaces files that do not exist. */
+  private Map<String, ?> first = Map.of();
 
-    @Override
-    public void configure(
-            Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> modules) {
-        folder = Path.of(String.valueOf(settings.get(FOLDER)));
-        first = modules.getFirst().getOptions();
-    }
+  @Override
+  public void configure(
+      Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> modules) {
+    folder = Path.of(String.valueOf(settings.get(FOLDER)));
+    first = modules.getFirst().getOptions();
+  }
 
-    @Override
-    public void handle(Callback[] callbacks) throws IOException {
-        Map<String, String> login = KafkaLogin.read(folder);
-        for (Callback callback : callbacks) {
-            switch (callback) {
-                case NameCallback name ->
-                        name.setName(
-                                login.getOrDefault(
-                                        KafkaLogin.USER, String.valueOf(first.get("username"))));
-                case PasswordCallback password ->
-                        password.setPassword(
-                                login.getOrDefault(
-                                                KafkaLogin.PASSWORD,
-                                                String.valueOf(first.get("password")))
-                                        .toCharArray());
-                default -> {
-                    // SCRAM extensions, which we do not use.
-                }
-            }
+  @Override
+  public void handle(Callback[] callbacks) throws IOException {
+    Map<String, String> login = KafkaLogin.read(folder);
+    for (Callback callback : callbacks) {
+      switch (callback) {
+        case NameCallback name ->
+            name.setName(
+                login.getOrDefault(KafkaLogin.USER, String.valueOf(first.get("username"))));
+        case PasswordCallback password ->
+            password.setPassword(
+                login
+                    .getOrDefault(KafkaLogin.PASSWORD, String.valueOf(first.get("password")))
+                    .toCharArray());
+        default -> {
+          // SCRAM extensions, which we do not use.
         }
+      }
     }
+  }
 
-    @Override
-    public void close() {}
+  @Override
+  public void close() {}
 }

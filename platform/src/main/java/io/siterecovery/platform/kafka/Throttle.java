@@ -23,108 +23,107 @@ import java.util.function.Supplier;
  */
 final class Throttle {
 
-    /**
-     * Bytes that never wait. The clusters of most deployments have less, so their start is not
-     * delayed.
-     */
-    private static final long BURST_BYTES = 16 << 20;
+  /**
+   * Bytes that never wait. The clusters of most deployments have less, so their start is not
+   * delayed.
+   */
+  private static final long BURST_BYTES = 16 << 20;
 
-    private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 
-    /**
-     * How long a failover counts as running after each of its records. Most of its steps are
-     * shorter.
-     */
-    private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(1);
+  /**
+   * How long a failover counts as running after each of its records. Most of its steps are shorter.
+   */
+  private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Set<String> FAILOVERS =
-            Set.of(ResourceKind.FAILOVER.qualified(), ResourceKind.ALIAS_FAILOVER.qualified());
+  private static final Set<String> FAILOVERS =
+      Set.of(ResourceKind.FAILOVER.qualified(), ResourceKind.ALIAS_FAILOVER.qualified());
 
-    private final Vertx vertx;
-    private final Bucket bytes;
-    private final String operations;
-    private final String facts;
-    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
-    private boolean pausing;
-    private long operationEnds = System.nanoTime();
+  private final Vertx vertx;
+  private final Bucket bytes;
+  private final String operations;
+  private final String facts;
+  private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+  private boolean pausing;
+  private long operationEnds = System.nanoTime();
 
-    private record Waiting(int size, Supplier<Future<Long>> sending, Promise<Long> sent) {}
+  private record Waiting(int size, Supplier<Future<Long>> sending, Promise<Long> sent) {}
 
-    Throttle(Vertx vertx, String deployment, int bytesPerSecond) {
-        this.vertx = vertx;
-        this.bytes =
-                Bucket.builder()
-                        .addLimit(
-                                limit ->
-                                        limit.capacity(Math.max(BURST_BYTES, bytesPerSecond))
-                                                .refillGreedy(
-                                                        bytesPerSecond, Duration.ofSeconds(1)))
-                        .build();
-        this.operations = TenantTopic.OPERATIONS.of(deployment);
-        this.facts = TenantTopic.CLUSTERS.of(deployment);
+  Throttle(Vertx vertx, String deployment, int bytesPerSecond) {
+    this.vertx = vertx;
+    this.bytes =
+        Bucket.builder()
+            .addLimit(
+                limit ->
+                    limit
+                        .capacity(Math.max(BURST_BYTES, bytesPerSecond))
+                        .refillGreedy(bytesPerSecond, Duration.ofSeconds(1)))
+            .build();
+    this.operations = TenantTopic.OPERATIONS.of(deployment);
+    this.facts = TenantTopic.CLUSTERS.of(deployment);
+  }
+
+  /**
+   * Sends a record now or later.
+   *
+   * @param size at least 1
+   * @return fails if a later state of the key replaced this one
+   */
+  synchronized Future<Long> send(
+      String topic, String key, int size, Supplier<Future<Long>> sending) {
+    String kind = topic.equals(facts) ? FactKey.parse(key).kind() : "";
+    if (topic.equals(operations) || FAILOVERS.contains(kind)) {
+      operationEnds = System.nanoTime() + OPERATION_TIMEOUT.toNanos();
+      sendWaiting();
     }
-
-    /**
-     * Sends a record now or later.
-     *
-     * @param size at least 1
-     * @return fails if a later state of the key replaced this one
-     */
-    synchronized Future<Long> send(
-            String topic, String key, int size, Supplier<Future<Long>> sending) {
-        String kind = topic.equals(facts) ? FactKey.parse(key).kind() : "";
-        if (topic.equals(operations) || FAILOVERS.contains(kind)) {
-            operationEnds = System.nanoTime() + OPERATION_TIMEOUT.toNanos();
-            sendWaiting();
-        }
-        if (kind.isEmpty()) {
-            return sending.get();
-        }
-        if (maySend()) {
-            return sendNow(size, sending);
-        }
-        Promise<Long> sent = Promise.promise();
-        Waiting before = waiting.put(key, new Waiting(size, sending, sent));
-        if (before != null) {
-            before.sent().fail("superseded by a newer state of " + key);
-        }
-        return sent.future();
+    if (kind.isEmpty()) {
+      return sending.get();
     }
-
-    /** Discards all waiting records. */
-    synchronized void drop() {
-        waiting.values().forEach(each -> each.sent().fail("the writer was stopped"));
-        waiting.clear();
+    if (maySend()) {
+      return sendNow(size, sending);
     }
-
-    private boolean maySend() {
-        return !pausing || isInOperation();
+    Promise<Long> sent = Promise.promise();
+    Waiting before = waiting.put(key, new Waiting(size, sending, sent));
+    if (before != null) {
+      before.sent().fail("superseded by a newer state of " + key);
     }
+    return sent.future();
+  }
 
-    private boolean isInOperation() {
-        return System.nanoTime() - operationEnds < 0;
-    }
+  /** Discards all waiting records. */
+  synchronized void drop() {
+    waiting.values().forEach(each -> each.sent().fail("the writer was stopped"));
+    waiting.clear();
+  }
 
-    private Future<Long> sendNow(int size, Supplier<Future<Long>> sending) {
-        long debt = isInOperation() ? 0 : bytes.consumeIgnoringRateLimits(size);
-        if (debt > 0) {
-            pausing = true;
-            vertx.setTimer(Math.max(MIN_PAUSE.toMillis(), debt / 1_000_000), _ -> pauseEnded());
-        }
-        return sending.get();
-    }
+  private boolean maySend() {
+    return !pausing || isInOperation();
+  }
 
-    private synchronized void pauseEnded() {
-        pausing = false;
-        sendWaiting();
-    }
+  private boolean isInOperation() {
+    return System.nanoTime() - operationEnds < 0;
+  }
 
-    private void sendWaiting() {
-        Iterator<Waiting> next = waiting.values().iterator();
-        while (maySend() && next.hasNext()) {
-            Waiting first = next.next();
-            next.remove();
-            sendNow(first.size(), first.sending()).onComplete(first.sent());
-        }
+  private Future<Long> sendNow(int size, Supplier<Future<Long>> sending) {
+    long debt = isInOperation() ? 0 : bytes.consumeIgnoringRateLimits(size);
+    if (debt > 0) {
+      pausing = true;
+      vertx.setTimer(Math.max(MIN_PAUSE.toMillis(), debt / 1_000_000), _ -> pauseEnded());
     }
+    return sending.get();
+  }
+
+  private synchronized void pauseEnded() {
+    pausing = false;
+    sendWaiting();
+  }
+
+  private void sendWaiting() {
+    Iterator<Waiting> next = waiting.values().iterator();
+    while (maySend() && next.hasNext()) {
+      Waiting first = next.next();
+      next.remove();
+      sendNow(first.size(), first.sending()).onComplete(first.sent());
+    }
+  }
 }

@@ -19,57 +19,57 @@ import java.util.function.Supplier;
  */
 final class TopicOffsets {
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
-    private final Vertx vertx;
-    private final Context context;
-    private final KafkaAdminClient admin;
+  private final Vertx vertx;
+  private final Context context;
+  private final KafkaAdminClient admin;
 
-    /** Offsets of the first record and of the next one to be appended. */
-    record Range(long first, long end) {}
+  /** Offsets of the first record and of the next one to be appended. */
+  record Range(long first, long end) {}
 
-    TopicOffsets(Vertx vertx, Configuration.Kafka kafka) {
-        this.vertx = vertx;
-        this.context = vertx.getOrCreateContext();
-        this.admin = KafkaAdminClient.create(vertx, KafkaSettings.admin(kafka));
-    }
+  TopicOffsets(Vertx vertx, Configuration.Kafka kafka) {
+    this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
+    this.admin = KafkaAdminClient.create(vertx, KafkaSettings.admin(kafka));
+  }
 
-    /** The end of a topic now. */
-    Future<Long> end(String topic) {
-        return offset(topic, OffsetSpec.LATEST);
-    }
+  /** The end of a topic now. */
+  Future<Long> end(String topic) {
+    return offset(topic, OffsetSpec.LATEST);
+  }
 
-    /** Retries until a broker responds and the topic exists, or until the timeout. */
-    Future<Range> range(String topic, Duration timeLeft) {
-        return Future.all(offset(topic, OffsetSpec.EARLIEST), end(topic))
-                .map(both -> new Range(both.resultAt(0), both.resultAt(1)))
-                .recover(
-                        failure ->
-                                timeLeft.isPositive()
-                                        ? onOwnContext(() -> vertx.timer(RETRY.toMillis()))
-                                                .compose(_ -> range(topic, timeLeft.minus(RETRY)))
-                                        : Future.failedFuture(failure));
-    }
+  /** Retries until a broker responds and the topic exists, or until the timeout. */
+  Future<Range> range(String topic, Duration timeLeft) {
+    return Future.all(offset(topic, OffsetSpec.EARLIEST), end(topic))
+        .map(both -> new Range(both.resultAt(0), both.resultAt(1)))
+        .recover(
+            failure ->
+                timeLeft.isPositive()
+                    ? onOwnContext(() -> vertx.timer(RETRY.toMillis()))
+                        .compose(_ -> range(topic, timeLeft.minus(RETRY)))
+                    : Future.failedFuture(failure));
+  }
 
-    /** Succeeds if the brokers are reachable. */
-    Future<Void> reachable() {
-        return onOwnContext(admin::describeCluster).mapEmpty();
-    }
+  /** Succeeds if the brokers are reachable. */
+  Future<Void> reachable() {
+    return onOwnContext(admin::describeCluster).mapEmpty();
+  }
 
-    Future<Void> close() {
-        return admin.close();
-    }
+  Future<Void> close() {
+    return admin.close();
+  }
 
-    private Future<Long> offset(String topic, OffsetSpec where) {
-        TopicPartition partition = new TopicPartition(topic, 0);
-        return onOwnContext(() -> admin.listOffsets(Map.of(partition, where)))
-                .map(found -> Objects.requireNonNull(found.get(partition)).getOffset());
-    }
+  private Future<Long> offset(String topic, OffsetSpec where) {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    return onOwnContext(() -> admin.listOffsets(Map.of(partition, where)))
+        .map(found -> Objects.requireNonNull(found.get(partition)).getOffset());
+  }
 
-    /** A future of the caller's context would never complete if its deployment stops meanwhile. */
-    private <T> Future<T> onOwnContext(Supplier<Future<T>> call) {
-        Promise<T> result = Promise.promise();
-        context.runOnContext(_ -> call.get().onComplete(result));
-        return result.future();
-    }
+  /** A future of the caller's context would never complete if its deployment stops meanwhile. */
+  private <T> Future<T> onOwnContext(Supplier<Future<T>> call) {
+    Promise<T> result = Promise.promise();
+    context.runOnContext(_ -> call.get().onComplete(result));
+    return result.future();
+  }
 }

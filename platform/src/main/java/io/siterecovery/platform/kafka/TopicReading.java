@@ -12,125 +12,124 @@ import org.jspecify.annotations.Nullable;
 /** The position in one topic and its subscriptions. Belongs to the reader's context. */
 final class TopicReading {
 
-    private static final long LOG_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+  private static final long LOG_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
-    private final TopicPartition partition;
-    // Metrics count them on another thread.
-    private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
-    private final Meters meters;
-    private long lastRead = -1;
-    private long highestOffset = -1;
-    private long latestTimestamp = Long.MIN_VALUE;
-    private long parkedUpTo = -1;
-    private long nextLog = Long.MIN_VALUE;
-    private boolean paused;
-    private boolean refused;
+  private final TopicPartition partition;
+  // Metrics count them on another thread.
+  private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
+  private final Meters meters;
+  private long lastRead = -1;
+  private long highestOffset = -1;
+  private long latestTimestamp = Long.MIN_VALUE;
+  private long parkedUpTo = -1;
+  private long nextLog = Long.MIN_VALUE;
+  private boolean paused;
+  private boolean refused;
 
-    TopicReading(String topic, Meters meters) {
-        this.partition = new TopicPartition(topic, 0);
-        this.meters = meters;
-        meters.gauge(
-                Metric.QUEUE_DEPTH,
-                Map.of(),
-                () -> subscriptions.stream().mapToInt(TopicSubscription::depth).sum());
+  TopicReading(String topic, Meters meters) {
+    this.partition = new TopicPartition(topic, 0);
+    this.meters = meters;
+    meters.gauge(
+        Metric.QUEUE_DEPTH,
+        Map.of(),
+        () -> subscriptions.stream().mapToInt(TopicSubscription::depth).sum());
+  }
+
+  /** The metrics of this topic; closed with its last subscription. */
+  Meters meters() {
+    return meters;
+  }
+
+  TopicPartition partition() {
+    return partition;
+  }
+
+  List<TopicSubscription> subscriptions() {
+    return subscriptions;
+  }
+
+  @Nullable String tenant() {
+    for (TopicSubscription subscription : subscriptions) {
+      if (subscription.tenant() != null) {
+        return subscription.tenant();
+      }
     }
+    return null;
+  }
 
-    /** The metrics of this topic; closed with its last subscription. */
-    Meters meters() {
-        return meters;
+  /**
+   * Whether to log a record that fits no schema. At most one per second is logged; all are counted
+   * and parked.
+   *
+   * @param now nanoseconds of a monotonic clock
+   */
+  boolean mayLog(long now) {
+    if (nextLog != Long.MIN_VALUE && now - nextLog < 0) {
+      return false;
     }
+    nextLog = now + LOG_INTERVAL;
+    return true;
+  }
 
-    TopicPartition partition() {
-        return partition;
-    }
+  /**
+   * The topic will be read from the start for a new subscription. The others skip the records that
+   * they have.
+   */
+  void rewound() {
+    lastRead = -1;
+  }
 
-    List<TopicSubscription> subscriptions() {
-        return subscriptions;
+  /**
+   * Whether the topic was deleted and created again: the offset went back without a rewind, or an
+   * offset that was read before has a newer record now.
+   */
+  boolean startsOver(long offset, long timestamp) {
+    boolean over = offset <= lastRead || (offset <= highestOffset && timestamp > latestTimestamp);
+    lastRead = offset;
+    highestOffset = over ? offset : Math.max(highestOffset, offset);
+    latestTimestamp = Math.max(latestTimestamp, timestamp);
+    if (over) {
+      subscriptions.forEach(TopicSubscription::startOver);
     }
+    return over;
+  }
 
-    @Nullable String tenant() {
-        for (TopicSubscription subscription : subscriptions) {
-            if (subscription.tenant() != null) {
-                return subscription.tenant();
-            }
-        }
-        return null;
-    }
+  /** Skips a record that fits no schema. */
+  void skip(long offset) {
+    subscriptions.forEach(subscription -> subscription.skip(offset));
+  }
 
-    /**
-     * Whether to log a record that fits no schema. At most one per second is logged; all are
-     * counted and parked.
-     *
-     * @param now nanoseconds of a monotonic clock
-     */
-    boolean mayLog(long now) {
-        if (nextLog != Long.MIN_VALUE && now - nextLog < 0) {
-            return false;
-        }
-        nextLog = now + LOG_INTERVAL;
-        return true;
-    }
+  /** Whether to park a record. It is read again for each new subscription, but parked once. */
+  boolean park(long offset) {
+    boolean first = offset > parkedUpTo;
+    parkedUpTo = Math.max(parkedUpTo, offset);
+    return first;
+  }
 
-    /**
-     * The topic will be read from the start for a new subscription. The others skip the records
-     * that they have.
-     */
-    void rewound() {
-        lastRead = -1;
-    }
+  boolean refused() {
+    return refused;
+  }
 
-    /**
-     * Whether the topic was deleted and created again: the offset went back without a rewind, or an
-     * offset that was read before has a newer record now.
-     */
-    boolean startsOver(long offset, long timestamp) {
-        boolean over =
-                offset <= lastRead || (offset <= highestOffset && timestamp > latestTimestamp);
-        lastRead = offset;
-        highestOffset = over ? offset : Math.max(highestOffset, offset);
-        latestTimestamp = Math.max(latestTimestamp, timestamp);
-        if (over) {
-            subscriptions.forEach(TopicSubscription::startOver);
-        }
-        return over;
-    }
+  void refuse(boolean value) {
+    refused = value;
+    // Removing a partition from the assignment resets its pause and its position.
+    paused = false;
+    lastRead = -1;
+  }
 
-    /** Skips a record that fits no schema. */
-    void skip(long offset) {
-        subscriptions.forEach(subscription -> subscription.skip(offset));
+  boolean shouldPause() {
+    if (paused || subscriptions.stream().noneMatch(TopicSubscription::isFull)) {
+      return false;
     }
+    paused = true;
+    return true;
+  }
 
-    /** Whether to park a record. It is read again for each new subscription, but parked once. */
-    boolean park(long offset) {
-        boolean first = offset > parkedUpTo;
-        parkedUpTo = Math.max(parkedUpTo, offset);
-        return first;
+  boolean shouldResume() {
+    if (!paused || !subscriptions.stream().allMatch(TopicSubscription::hasRoom)) {
+      return false;
     }
-
-    boolean refused() {
-        return refused;
-    }
-
-    void refuse(boolean value) {
-        refused = value;
-        // Removing a partition from the assignment resets its pause and its position.
-        paused = false;
-        lastRead = -1;
-    }
-
-    boolean shouldPause() {
-        if (paused || subscriptions.stream().noneMatch(TopicSubscription::isFull)) {
-            return false;
-        }
-        paused = true;
-        return true;
-    }
-
-    boolean shouldResume() {
-        if (!paused || !subscriptions.stream().allMatch(TopicSubscription::hasRoom)) {
-            return false;
-        }
-        paused = false;
-        return true;
-    }
+    paused = false;
+    return true;
+  }
 }

@@ -17,61 +17,60 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterClients implements KubernetesCluster.Factory {
 
-    private final ClusterCallLimiters limiters = new ClusterCallLimiters();
-    private final ObjectCache objects = new ObjectCache();
+  private final ClusterCallLimiters limiters = new ClusterCallLimiters();
+  private final ObjectCache objects = new ObjectCache();
 
-    /** Creates a client that shares neither with other clients. */
-    @Override
-    public KubernetesCluster connect(
-            Vertx vertx,
-            String name,
-            Kubeconfig kubeconfig,
-            Duration deadline,
-            @Nullable String expectedUid,
-            @Nullable AddressRules addresses) {
-        return new ClusterClients()
-                .of(vertx, name, kubeconfig, deadline, expectedUid, name, addresses);
-    }
+  /** Creates a client that shares neither with other clients. */
+  @Override
+  public KubernetesCluster connect(
+      Vertx vertx,
+      String name,
+      Kubeconfig kubeconfig,
+      Duration deadline,
+      @Nullable String expectedUid,
+      @Nullable AddressRules addresses) {
+    return new ClusterClients().of(vertx, name, kubeconfig, deadline, expectedUid, name, addresses);
+  }
 
-    /**
-     * Creates a client for a cluster that other tenants may use, too; nothing is sent yet.
-     *
-     * @param tenant has an equal share of the cluster's calls
-     * @param addresses rules for the server's address; null: all addresses are allowed
-     */
-    public KubernetesCluster of(
-            Vertx vertx,
-            String name,
-            Kubeconfig kubeconfig,
-            Duration deadline,
-            @Nullable String expectedUid,
-            String tenant,
-            @Nullable AddressRules addresses) {
-        return client(vertx, name, kubeconfig, deadline, expectedUid, limiter(tenant), addresses);
-    }
+  /**
+   * Creates a client for a cluster that other tenants may use, too; nothing is sent yet.
+   *
+   * @param tenant has an equal share of the cluster's calls
+   * @param addresses rules for the server's address; null: all addresses are allowed
+   */
+  public KubernetesCluster of(
+      Vertx vertx,
+      String name,
+      Kubeconfig kubeconfig,
+      Duration deadline,
+      @Nullable String expectedUid,
+      String tenant,
+      @Nullable AddressRules addresses) {
+    return client(vertx, name, kubeconfig, deadline, expectedUid, limiter(tenant), addresses);
+  }
 
-    /** Creates the clients of services that a tenant with these address rules names by URL. */
-    public ServiceClient.Factory services(Vertx vertx, AddressRules addresses) {
-        return endpoint -> new UrlClient(vertx, endpoint, addresses);
-    }
+  /** Creates the clients of services that a tenant with these address rules names by URL. */
+  public ServiceClient.Factory services(Vertx vertx, AddressRules addresses) {
+    return endpoint -> new UrlClient(vertx, endpoint, addresses);
+  }
 
-    ClusterClient client(
-            Vertx vertx,
-            String name,
-            Kubeconfig kubeconfig,
-            Duration deadline,
-            @Nullable String expectedUid,
-            TenantCallLimiter limiter,
-            @Nullable AddressRules addresses) {
-        return new ClusterClient(
-                vertx, name, kubeconfig, deadline, expectedUid, limiter, objects, addresses);
-    }
+  ClusterClient client(
+      Vertx vertx,
+      String name,
+      Kubeconfig kubeconfig,
+      Duration deadline,
+      @Nullable String expectedUid,
+      TenantCallLimiter limiter,
+      @Nullable AddressRules addresses) {
+    return new ClusterClient(
+        vertx, name, kubeconfig, deadline, expectedUid, limiter, objects, addresses);
+  }
 
-    TenantCallLimiter limiter(String tenant) {
-        return new TenantCallLimiter(limiters, tenant);
-    }
+  TenantCallLimiter limiter(String tenant) {
+    return new TenantCallLimiter(limiters, tenant);
+  }
 
-    ObjectCache objects() {
-        return objects;
-    }
+  ObjectCache objects() {
+    return objects;
+  }
 }

@@ -17,94 +17,93 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterIdentification {
 
-    private static final int SITE_ID_LENGTH = 12;
+  private static final int SITE_ID_LENGTH = 12;
 
-    private final ApiCalls calls;
-    private final TenantCallLimiter limiter;
-    private final Reflectors reflectors;
-    private volatile @Nullable String siteId;
-    private volatile @Nullable ClusterIdentity identity;
+  private final ApiCalls calls;
+  private final TenantCallLimiter limiter;
+  private final Reflectors reflectors;
+  private volatile @Nullable String siteId;
+  private volatile @Nullable ClusterIdentity identity;
 
-    ClusterIdentification(ApiCalls calls, TenantCallLimiter limiter, Reflectors reflectors) {
-        this.calls = calls;
-        this.limiter = limiter;
-        this.reflectors = reflectors;
+  ClusterIdentification(ApiCalls calls, TenantCallLimiter limiter, Reflectors reflectors) {
+    this.calls = calls;
+    this.limiter = limiter;
+    this.reflectors = reflectors;
+  }
+
+  /**
+   * @param uid of the cluster's kube-system namespace; a shorter text permits any cluster
+   */
+  void expect(String uid) {
+    if (uid.length() >= SITE_ID_LENGTH) {
+      setSite(uid.substring(0, SITE_ID_LENGTH));
     }
+  }
 
-    /**
-     * @param uid of the cluster's kube-system namespace; a shorter text permits any cluster
-     */
-    void expect(String uid) {
-        if (uid.length() >= SITE_ID_LENGTH) {
-            setSite(uid.substring(0, SITE_ID_LENGTH));
-        }
-    }
+  private void setSite(String site) {
+    siteId = site;
+    limiter.setSite(site);
+  }
 
-    private void setSite(String site) {
-        siteId = site;
-        limiter.setSite(site);
-    }
+  Optional<String> siteId() {
+    return Optional.ofNullable(siteId);
+  }
 
-    Optional<String> siteId() {
-        return Optional.ofNullable(siteId);
-    }
+  /** The identity; empty until {@link #identify} has succeeded. */
+  Optional<ClusterIdentity> known() {
+    return Optional.ofNullable(identity);
+  }
 
-    /** The identity; empty until {@link #identify} has succeeded. */
-    Optional<ClusterIdentity> known() {
-        return Optional.ofNullable(identity);
-    }
+  CompletableFuture<ClusterIdentity> identify() {
+    ObjectNode review = KubernetesJson.mapper().createObjectNode();
+    review.put("apiVersion", "authentication.k8s.io/v1").put("kind", "SelfSubjectReview");
+    CompletableFuture<Optional<String>> user =
+        calls
+            .identityCall("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", review)
+            .thenApply(
+                response ->
+                    Optional.of(response.at("/status/userInfo/username").asText())
+                        .filter(text -> !text.isEmpty()))
+            .exceptionally(ClusterIdentification::withoutReview);
+    CompletableFuture<ClusterIdentity> result =
+        calls
+            .identityCall("GET", "/api/v1/namespaces/kube-system", null)
+            .thenCombine(user, ClusterIdentification::identity);
+    return result.thenApply(
+        found -> {
+          String expected = siteId;
+          boolean wrong = expected != null && !expected.equals(found.siteId());
+          calls.setWrongCluster(wrong);
+          if (wrong) {
+            reflectors.breakStreams();
+            throw new KubernetesFailure(
+                Reason.WRONG_CLUSTER,
+                0,
+                "expected cluster "
+                    + expected
+                    + "… but found "
+                    + found.siteId()
+                    + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
+          }
+          setSite(found.siteId());
+          identity = found;
+          return found;
+        });
+  }
 
-    CompletableFuture<ClusterIdentity> identify() {
-        ObjectNode review = KubernetesJson.mapper().createObjectNode();
-        review.put("apiVersion", "authentication.k8s.io/v1").put("kind", "SelfSubjectReview");
-        CompletableFuture<Optional<String>> user =
-                calls.identityCall(
-                                "POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", review)
-                        .thenApply(
-                                response ->
-                                        Optional.of(
-                                                        response.at("/status/userInfo/username")
-                                                                .asText())
-                                                .filter(text -> !text.isEmpty()))
-                        .exceptionally(ClusterIdentification::withoutReview);
-        CompletableFuture<ClusterIdentity> result =
-                calls.identityCall("GET", "/api/v1/namespaces/kube-system", null)
-                        .thenCombine(user, ClusterIdentification::identity);
-        return result.thenApply(
-                found -> {
-                    String expected = siteId;
-                    boolean wrong = expected != null && !expected.equals(found.siteId());
-                    calls.setWrongCluster(wrong);
-                    if (wrong) {
-                        reflectors.breakStreams();
-                        throw new KubernetesFailure(
-                                Reason.WRONG_CLUSTER,
-                                0,
-                                "expected cluster "
-                                        + expected
-                                        + "… but found "
-                                        + found.siteId()
-                                        + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
-                    }
-                    setSite(found.siteId());
-                    identity = found;
-                    return found;
-                });
+  private static ClusterIdentity identity(JsonNode kubeSystem, Optional<String> user) {
+    String uid = kubeSystem.at("/metadata/uid").asText();
+    if (uid.length() < SITE_ID_LENGTH) {
+      throw new KubernetesFailure(Reason.OTHER, 0, "kube-system has no UID");
     }
+    return new ClusterIdentity(uid.substring(0, SITE_ID_LENGTH), user);
+  }
 
-    private static ClusterIdentity identity(JsonNode kubeSystem, Optional<String> user) {
-        String uid = kubeSystem.at("/metadata/uid").asText();
-        if (uid.length() < SITE_ID_LENGTH) {
-            throw new KubernetesFailure(Reason.OTHER, 0, "kube-system has no UID");
-        }
-        return new ClusterIdentity(uid.substring(0, SITE_ID_LENGTH), user);
+  private static Optional<String> withoutReview(Throwable thrown) {
+    KubernetesFailure failure = ApiResponses.ofThrown(thrown);
+    if (failure.reason() == Reason.UNREACHABLE) {
+      throw failure;
     }
-
-    private static Optional<String> withoutReview(Throwable thrown) {
-        KubernetesFailure failure = ApiResponses.ofThrown(thrown);
-        if (failure.reason() == Reason.UNREACHABLE) {
-            throw failure;
-        }
-        return Optional.empty();
-    }
+    return Optional.empty();
+  }
 }

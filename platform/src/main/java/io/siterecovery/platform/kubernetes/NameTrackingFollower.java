@@ -11,38 +11,38 @@ import java.util.Set;
 /** Tracks object names for an event handler that has no cache of its own. */
 final class NameTrackingFollower implements Keeper {
 
-    private final Follower handler;
-    private final Set<ObjectName> names = new HashSet<>();
+  private final Follower handler;
+  private final Set<ObjectName> names = new HashSet<>();
 
-    NameTrackingFollower(Follower handler) {
-        this.handler = handler;
-    }
+  NameTrackingFollower(Follower handler) {
+    this.handler = handler;
+  }
 
-    @Override
-    public Set<ObjectName> kept() {
-        return names;
-    }
+  @Override
+  public Set<ObjectName> kept() {
+    return names;
+  }
 
-    @Override
-    public void observed(GenericKubernetesResource object) {
-        names.add(ObjectName.of(object));
-        handler.observed(object);
-    }
+  @Override
+  public void observed(GenericKubernetesResource object) {
+    names.add(ObjectName.of(object));
+    handler.observed(object);
+  }
 
-    @Override
-    public void vanished(String namespace, String name) {
-        if (names.remove(new ObjectName(namespace, name))) {
-            handler.vanished(namespace, name);
-        }
+  @Override
+  public void vanished(String namespace, String name) {
+    if (names.remove(new ObjectName(namespace, name))) {
+      handler.vanished(namespace, name);
     }
+  }
 
-    @Override
-    public void listed() {
-        handler.listed();
-    }
+  @Override
+  public void listed() {
+    handler.listed();
+  }
 
-    @Override
-    public void lost(KubernetesFailure failure) {
-        handler.lost(failure);
-    }
+  @Override
+  public void lost(KubernetesFailure failure) {
+    handler.lost(failure);
+  }
 }

@@ -16,55 +16,55 @@ import java.util.Optional;
  */
 final class ObjectCache {
 
-    private static final long MAX_BYTES = 8 << 20;
+  private static final long MAX_BYTES = 8 << 20;
 
-    /** Code that reacts to a change reads the object sooner. */
-    private static final Duration MAX_AGE = Duration.ofSeconds(30);
+  /** Code that reacts to a change reads the object sooner. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(30);
 
-    private record Key(Object client, String kind, ObjectName object) {}
+  private record Key(Object client, String kind, ObjectName object) {}
 
-    /** An object as it was received. Parsed, it would take ten times as much memory. */
-    private static final class Entry {
+  /** An object as it was received. Parsed, it would take ten times as much memory. */
+  private static final class Entry {
 
-        private final String resourceVersion;
-        private final byte[] event;
+    private final String resourceVersion;
+    private final byte[] event;
 
-        Entry(String resourceVersion, byte[] event) {
-            this.resourceVersion = resourceVersion;
-            this.event = event;
-        }
+    Entry(String resourceVersion, byte[] event) {
+      this.resourceVersion = resourceVersion;
+      this.event = event;
     }
+  }
 
-    private final Cache<Key, Entry> entries =
-            Caffeine.newBuilder()
-                    .maximumWeight(MAX_BYTES)
-                    .weigher((Key _, Entry last) -> last.event.length)
-                    .expireAfterWrite(MAX_AGE)
-                    .scheduler(Scheduler.systemScheduler())
-                    .executor(Runnable::run)
-                    .build();
+  private final Cache<Key, Entry> entries =
+      Caffeine.newBuilder()
+          .maximumWeight(MAX_BYTES)
+          .weigher((Key _, Entry last) -> last.event.length)
+          .expireAfterWrite(MAX_AGE)
+          .scheduler(Scheduler.systemScheduler())
+          .executor(Runnable::run)
+          .build();
 
-    /** Stores an object. Objects without their content are ignored. */
-    void put(Object client, ResourceKind kind, GenericKubernetesResource object, byte[] event) {
-        if (kind.kind().equals(object.getKind())) {
-            entries.put(
-                    new Key(client, kind.qualified(), ObjectName.of(object)),
-                    new Entry(object.getMetadata().getResourceVersion(), event));
-        }
+  /** Stores an object. Objects without their content are ignored. */
+  void put(Object client, ResourceKind kind, GenericKubernetesResource object, byte[] event) {
+    if (kind.kind().equals(object.getKind())) {
+      entries.put(
+          new Key(client, kind.qualified(), ObjectName.of(object)),
+          new Entry(object.getMetadata().getResourceVersion(), event));
     }
+  }
 
-    /** Removes the objects of a closed client, because its deployment may have been removed. */
-    void forget(Object client) {
-        entries.asMap().keySet().removeIf(key -> key.client().equals(client));
-    }
+  /** Removes the objects of a closed client, because its deployment may have been removed. */
+  void forget(Object client) {
+    entries.asMap().keySet().removeIf(key -> key.client().equals(client));
+  }
 
-    Optional<GenericKubernetesResource> get(
-            Object client, ResourceKind kind, ObjectName name, String resourceVersion) {
-        Entry last = entries.getIfPresent(new Key(client, kind.qualified(), name));
-        return last != null
-                        && last.resourceVersion.equals(resourceVersion)
-                        && WatchEvent.parse(last.event) instanceof WatchEvent.Stored(var object)
-                ? Optional.of(object)
-                : Optional.empty();
-    }
+  Optional<GenericKubernetesResource> get(
+      Object client, ResourceKind kind, ObjectName name, String resourceVersion) {
+    Entry last = entries.getIfPresent(new Key(client, kind.qualified(), name));
+    return last != null
+            && last.resourceVersion.equals(resourceVersion)
+            && WatchEvent.parse(last.event) instanceof WatchEvent.Stored(var object)
+        ? Optional.of(object)
+        : Optional.empty();
+  }
 }

@@ -14,45 +14,44 @@ import java.time.Duration;
  */
 public final class QuorumClients implements AutoCloseable {
 
-    private static final String PLATFORM = "";
+  private static final String PLATFORM = "";
 
-    private final Vertx vertx;
-    private final Kubeconfig kubeconfig;
-    private final Duration deadline;
-    private final ClusterClients clients;
-    private final ClusterClient platform;
+  private final Vertx vertx;
+  private final Kubeconfig kubeconfig;
+  private final Duration deadline;
+  private final ClusterClients clients;
+  private final ClusterClient platform;
 
-    public QuorumClients(
-            Vertx vertx, Kubeconfig kubeconfig, Duration deadline, ClusterClients clients) {
-        this.vertx = vertx;
-        this.kubeconfig = kubeconfig;
-        this.deadline = deadline;
-        this.clients = clients;
-        this.platform = client(PLATFORM);
-    }
+  public QuorumClients(
+      Vertx vertx, Kubeconfig kubeconfig, Duration deadline, ClusterClients clients) {
+    this.vertx = vertx;
+    this.kubeconfig = kubeconfig;
+    this.deadline = deadline;
+    this.clients = clients;
+    this.platform = client(PLATFORM);
+  }
 
-    /** The client for objects of all deployments. */
-    public KubernetesCluster platform() {
-        return platform;
-    }
+  /** The client for objects of all deployments. */
+  public KubernetesCluster platform() {
+    return platform;
+  }
 
-    public KubernetesCluster of(Tenant tenant) {
-        return client(tenant.name());
-    }
+  public KubernetesCluster of(Tenant tenant) {
+    return client(tenant.name());
+  }
 
-    @Override
-    public void close() {
-        platform.close();
-    }
+  @Override
+  public void close() {
+    platform.close();
+  }
 
-    private ClusterClient client(String tenant) {
-        return clients.client(
-                vertx, FactKey.QUORUM, kubeconfig, deadline, null, limiter(tenant), null);
-    }
+  private ClusterClient client(String tenant) {
+    return clients.client(vertx, FactKey.QUORUM, kubeconfig, deadline, null, limiter(tenant), null);
+  }
 
-    private TenantCallLimiter limiter(String tenant) {
-        TenantCallLimiter limiter = clients.limiter(tenant);
-        limiter.setSite(FactKey.QUORUM);
-        return limiter;
-    }
+  private TenantCallLimiter limiter(String tenant) {
+    TenantCallLimiter limiter = clients.limiter(tenant);
+    limiter.setSite(FactKey.QUORUM);
+    return limiter;
+  }
 }

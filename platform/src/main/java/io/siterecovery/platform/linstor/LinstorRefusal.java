@@ -5,9 +5,9 @@ package io.siterecovery.platform.linstor;
  */
 public final class LinstorRefusal extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    public LinstorRefusal(String message) {
-        super(message);
-    }
+  public LinstorRefusal(String message) {
+    super(message);
+  }
 }

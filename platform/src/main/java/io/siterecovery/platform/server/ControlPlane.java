@@ -60,213 +60,199 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlPlane implements TenantVerticle.Environment {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
-    private final Configuration configuration;
-    private final ClusterClients clients = new ClusterClients();
-    private final List<ServiceModule> modules;
-    private final PrometheusMeterRegistry metrics =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final String instanceId =
-            hostName() + "-" + UUID.randomUUID().toString().substring(0, 8);
-    private final AtomicLong starts = new AtomicLong();
-    private final Clock clock = Clock.systemUTC();
+  private final Configuration configuration;
+  private final ClusterClients clients = new ClusterClients();
+  private final List<ServiceModule> modules;
+  private final PrometheusMeterRegistry metrics =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final String instanceId = hostName() + "-" + UUID.randomUUID().toString().substring(0, 8);
+  private final AtomicLong starts = new AtomicLong();
+  private final Clock clock = Clock.systemUTC();
 
-    /**
-     * Metrics of Vert.x that are recorded many times per event. Recording them would cost more than
-     * they are worth.
-     */
-    private static final Set<String> UNMEASURED =
-            Stream.of(HTTP_CLIENT, NET_CLIENT, NAMED_POOLS, EVENT_BUS)
-                    .map(MetricsDomain::toCategory)
-                    .collect(Collectors.toUnmodifiableSet());
+  /**
+   * Metrics of Vert.x that are recorded many times per event. Recording them would cost more than
+   * they are worth.
+   */
+  private static final Set<String> UNMEASURED =
+      Stream.of(HTTP_CLIENT, NET_CLIENT, NAMED_POOLS, EVENT_BUS)
+          .map(MetricsDomain::toCategory)
+          .collect(Collectors.toUnmodifiableSet());
 
-    private final Vertx vertx;
-    private final Kubeconfig quorumKubeconfig;
-    private final QuorumClients quorum;
-    private final AddressRules addresses;
-    private final KafkaEvents kafka;
-    private final Tenants tenants;
-    private final Context tenantsContext;
-    private final PartitionMembership membership;
+  private final Vertx vertx;
+  private final Kubeconfig quorumKubeconfig;
+  private final QuorumClients quorum;
+  private final AddressRules addresses;
+  private final KafkaEvents kafka;
+  private final Tenants tenants;
+  private final Context tenantsContext;
+  private final PartitionMembership membership;
 
-    /**
-     * Creates all parts without starting them.
-     *
-     * @param deployment the only deployment that this instance runs; empty: all pooled deployments
-     * @throws Kubeconfig.Refused if the kubeconfig of the quorum cluster is not accepted
-     */
-    public ControlPlane(
-            Configuration configuration, List<ServiceModule> modules, Optional<String> deployment)
-            throws IOException, Kubeconfig.Refused {
-        this.configuration = configuration;
-        this.modules =
-                modules.stream().sorted(Comparator.comparingInt(ServiceModule::order)).toList();
-        this.quorumKubeconfig =
-                QuorumAccess.read(configuration.quorumKubeconfig(), System.getenv());
-        this.vertx =
-                Vertx.builder()
-                        .with(
-                                new VertxOptions()
-                                        .setMetricsOptions(
-                                                new MicrometerMetricsOptions()
-                                                        .setEnabled(true)
-                                                        .setDisabledMetricsCategories(UNMEASURED)))
-                        .withMetrics(new MicrometerMetricsFactory(metrics))
-                        .build();
-        this.addresses = AddressRules.of(configuration, quorumKubeconfig);
-        this.kafka = new KafkaEvents(vertx, configuration.kafka(), metrics);
-        PartitionAssignment.Mode mode =
-                deployment
-                        .<PartitionAssignment.Mode>map(PartitionAssignment.Mode.Dedicated::new)
-                        .orElseGet(PartitionAssignment.Mode.Pooled::new);
-        this.quorum =
-                new QuorumClients(
-                        vertx, quorumKubeconfig, configuration.kubernetesDeadline(), clients);
-        this.tenants =
-                new Tenants(
-                        quorum.platform(),
-                        mode,
-                        (name, queue, whenGone) ->
-                                new TenantSupervisor(
-                                        vertx,
-                                        name,
-                                        queue,
-                                        tenant -> TenantVerticle.deploy(vertx, this, tenant),
-                                        whenGone));
-        this.tenantsContext = vertx.getOrCreateContext();
-        this.membership = new PartitionMembership(configuration.kafka(), mode, this::shareChanged);
+  /**
+   * Creates all parts without starting them.
+   *
+   * @param deployment the only deployment that this instance runs; empty: all pooled deployments
+   * @throws Kubeconfig.Refused if the kubeconfig of the quorum cluster is not accepted
+   */
+  public ControlPlane(
+      Configuration configuration, List<ServiceModule> modules, Optional<String> deployment)
+      throws IOException, Kubeconfig.Refused {
+    this.configuration = configuration;
+    this.modules = modules.stream().sorted(Comparator.comparingInt(ServiceModule::order)).toList();
+    this.quorumKubeconfig = QuorumAccess.read(configuration.quorumKubeconfig(), System.getenv());
+    this.vertx =
+        Vertx.builder()
+            .with(
+                new VertxOptions()
+                    .setMetricsOptions(
+                        new MicrometerMetricsOptions()
+                            .setEnabled(true)
+                            .setDisabledMetricsCategories(UNMEASURED)))
+            .withMetrics(new MicrometerMetricsFactory(metrics))
+            .build();
+    this.addresses = AddressRules.of(configuration, quorumKubeconfig);
+    this.kafka = new KafkaEvents(vertx, configuration.kafka(), metrics);
+    PartitionAssignment.Mode mode =
+        deployment
+            .<PartitionAssignment.Mode>map(PartitionAssignment.Mode.Dedicated::new)
+            .orElseGet(PartitionAssignment.Mode.Pooled::new);
+    this.quorum =
+        new QuorumClients(vertx, quorumKubeconfig, configuration.kubernetesDeadline(), clients);
+    this.tenants =
+        new Tenants(
+            quorum.platform(),
+            mode,
+            (name, queue, whenGone) ->
+                new TenantSupervisor(
+                    vertx,
+                    name,
+                    queue,
+                    tenant -> TenantVerticle.deploy(vertx, this, tenant),
+                    whenGone));
+    this.tenantsContext = vertx.getOrCreateContext();
+    this.membership = new PartitionMembership(configuration.kafka(), mode, this::shareChanged);
+  }
+
+  /** Starts all parts; completes with the HTTP port. Tenants start as they are found. */
+  public Future<Integer> start() {
+    new JvmMemoryMetrics().bindTo(metrics);
+    new JvmThreadMetrics().bindTo(metrics);
+    new ProcessorMetrics().bindTo(metrics);
+    Meters meters = new Meters(metrics, Map.of());
+    meters.gauge(Metric.TENANTS_RUNNING, Map.of(), () -> tenants.names().size());
+    meters.gauge(Metric.PARTITIONS_HELD, Map.of(), () -> membership.share().held().size());
+    meters.gauge(
+        Metric.ALL_QUEUE_DEPTH, Map.of(), () -> Meters.values(metrics, Metric.QUEUE_DEPTH).sum());
+    meters.gauge(
+        Metric.ALL_CREDENTIAL_AGE,
+        Map.of(),
+        () -> Meters.values(metrics, Metric.CREDENTIAL_AGE).max().orElse(0));
+    quorum.platform().identify();
+    tenantsContext.runOnContext(now -> tenants.start());
+    membership.start();
+    return new HttpEndpoints(vertx, tenants, membership, kafka, metrics)
+        .listen(configuration.httpHost(), configuration.httpPort())
+        .map(
+            server -> {
+              LOG.atInfo()
+                  .addKeyValue("instance", instanceId)
+                  .addKeyValue("port", server.actualPort())
+                  .addKeyValue("modules", modules.stream().map(ServiceModule::name).toList())
+                  .log("control plane started");
+              return server.actualPort();
+            });
+  }
+
+  private Future<Void> shareChanged(PartitionAssignment share) {
+    Promise<Void> stopped = Promise.promise();
+    tenantsContext.runOnContext(now -> tenants.share(share).onComplete(stopped));
+    return stopped.future();
+  }
+
+  /**
+   * Leaves the consumer group, stops all tenants and closes all clients. Waits for the configured
+   * time at most.
+   */
+  public void stop() {
+    Promise<Void> stopped = Promise.promise();
+    membership
+        .leave()
+        .eventually(tenants::stop)
+        .eventually(kafka::close)
+        .onComplete(done -> quorum.close())
+        .eventually(vertx::close)
+        .onComplete(stopped);
+    Duration timeout = configuration.stopTimeout();
+    try {
+      stopped.future().await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      LOG.atInfo().addKeyValue("instance", instanceId).log("control plane stopped");
+    } catch (TimeoutException | RuntimeException e) {
+      LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
     }
+  }
 
-    /** Starts all parts; completes with the HTTP port. Tenants start as they are found. */
-    public Future<Integer> start() {
-        new JvmMemoryMetrics().bindTo(metrics);
-        new JvmThreadMetrics().bindTo(metrics);
-        new ProcessorMetrics().bindTo(metrics);
-        Meters meters = new Meters(metrics, Map.of());
-        meters.gauge(Metric.TENANTS_RUNNING, Map.of(), () -> tenants.names().size());
-        meters.gauge(Metric.PARTITIONS_HELD, Map.of(), () -> membership.share().held().size());
-        meters.gauge(
-                Metric.ALL_QUEUE_DEPTH,
-                Map.of(),
-                () -> Meters.values(metrics, Metric.QUEUE_DEPTH).sum());
-        meters.gauge(
-                Metric.ALL_CREDENTIAL_AGE,
-                Map.of(),
-                () -> Meters.values(metrics, Metric.CREDENTIAL_AGE).max().orElse(0));
-        quorum.platform().identify();
-        tenantsContext.runOnContext(now -> tenants.start());
-        membership.start();
-        return new HttpEndpoints(vertx, tenants, membership, kafka, metrics)
-                .listen(configuration.httpHost(), configuration.httpPort())
-                .map(
-                        server -> {
-                            LOG.atInfo()
-                                    .addKeyValue("instance", instanceId)
-                                    .addKeyValue("port", server.actualPort())
-                                    .addKeyValue(
-                                            "modules",
-                                            modules.stream().map(ServiceModule::name).toList())
-                                    .log("control plane started");
-                            return server.actualPort();
-                        });
-    }
+  @Override
+  public List<ServiceModule> modules() {
+    return modules;
+  }
 
-    private Future<Void> shareChanged(PartitionAssignment share) {
-        Promise<Void> stopped = Promise.promise();
-        tenantsContext.runOnContext(now -> tenants.share(share).onComplete(stopped));
-        return stopped.future();
-    }
+  @Override
+  public KubernetesCluster newQuorumClient(Tenant tenant) {
+    return quorum.of(tenant);
+  }
 
-    /**
-     * Leaves the consumer group, stops all tenants and closes all clients. Waits for the configured
-     * time at most.
-     */
-    public void stop() {
-        Promise<Void> stopped = Promise.promise();
-        membership
-                .leave()
-                .eventually(tenants::stop)
-                .eventually(kafka::close)
-                .onComplete(done -> quorum.close())
-                .eventually(vertx::close)
-                .onComplete(stopped);
-        Duration timeout = configuration.stopTimeout();
-        try {
-            stopped.future().await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            LOG.atInfo().addKeyValue("instance", instanceId).log("control plane stopped");
-        } catch (TimeoutException | RuntimeException e) {
-            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
-        }
-    }
+  @Override
+  public ClusterClients clients() {
+    return clients;
+  }
 
-    @Override
-    public List<ServiceModule> modules() {
-        return modules;
-    }
+  @Override
+  public TenantContext context(
+      Tenant tenant, KubernetesCluster quorum, KubernetesCluster primary, KubernetesCluster dr) {
+    return new TenantContext(
+        vertx,
+        tenant,
+        "%08d-%06d-%s"
+            .formatted(membership.generation(tenant.name()), starts.incrementAndGet(), instanceId),
+        quorum,
+        primary,
+        dr,
+        kafka.reader(),
+        kafka.writer(tenant.name(), tenant.granted().eventBytesPerSecond()),
+        metrics,
+        configuration,
+        clock,
+        clients.services(vertx, addresses.granting(tenant.granted())));
+  }
 
-    @Override
-    public KubernetesCluster newQuorumClient(Tenant tenant) {
-        return quorum.of(tenant);
-    }
+  @Override
+  public AddressRules addresses() {
+    return addresses;
+  }
 
-    @Override
-    public ClusterClients clients() {
-        return clients;
+  @Override
+  public Optional<String> quorumSite() {
+    if (quorum.platform().siteId().isEmpty()) {
+      quorum.platform().identify();
     }
+    return quorum.platform().siteId();
+  }
 
-    @Override
-    public TenantContext context(
-            Tenant tenant,
-            KubernetesCluster quorum,
-            KubernetesCluster primary,
-            KubernetesCluster dr) {
-        return new TenantContext(
-                vertx,
-                tenant,
-                "%08d-%06d-%s"
-                        .formatted(
-                                membership.generation(tenant.name()),
-                                starts.incrementAndGet(),
-                                instanceId),
-                quorum,
-                primary,
-                dr,
-                kafka.reader(),
-                kafka.writer(tenant.name(), tenant.granted().eventBytesPerSecond()),
-                metrics,
-                configuration,
-                clock,
-                clients.services(vertx, addresses.granting(tenant.granted())));
-    }
+  @Override
+  public Duration kubernetesDeadline() {
+    return configuration.kubernetesDeadline();
+  }
 
-    @Override
-    public AddressRules addresses() {
-        return addresses;
+  private static String hostName() {
+    String given = System.getenv("HOSTNAME");
+    if (given != null && !given.isEmpty()) {
+      return given;
     }
-
-    @Override
-    public Optional<String> quorumSite() {
-        if (quorum.platform().siteId().isEmpty()) {
-            quorum.platform().identify();
-        }
-        return quorum.platform().siteId();
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException e) {
+      return "unnamed-host";
     }
-
-    @Override
-    public Duration kubernetesDeadline() {
-        return configuration.kubernetesDeadline();
-    }
-
-    private static String hostName() {
-        String given = System.getenv("HOSTNAME");
-        if (given != null && !given.isEmpty()) {
-            return given;
-        }
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "unnamed-host";
-        }
-    }
+  }
 }

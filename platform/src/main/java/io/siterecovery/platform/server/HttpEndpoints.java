@@ -21,96 +21,96 @@ import org.apache.kafka.common.errors.AuthenticationException;
 /** Serves {@code /healthz}, {@code /readyz} and {@code /metrics}. */
 final class HttpEndpoints {
 
-    private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Vertx vertx;
-    private final Tenants tenants;
-    private final PartitionMembership membership;
-    private final KafkaEvents kafka;
-    private final PrometheusMeterRegistry metrics;
+  private final Vertx vertx;
+  private final Tenants tenants;
+  private final PartitionMembership membership;
+  private final KafkaEvents kafka;
+  private final PrometheusMeterRegistry metrics;
 
-    HttpEndpoints(
-            Vertx vertx,
-            Tenants tenants,
-            PartitionMembership membership,
-            KafkaEvents kafka,
-            PrometheusMeterRegistry metrics) {
-        this.vertx = vertx;
-        this.tenants = tenants;
-        this.membership = membership;
-        this.kafka = kafka;
-        this.metrics = metrics;
-    }
+  HttpEndpoints(
+      Vertx vertx,
+      Tenants tenants,
+      PartitionMembership membership,
+      KafkaEvents kafka,
+      PrometheusMeterRegistry metrics) {
+    this.vertx = vertx;
+    this.tenants = tenants;
+    this.membership = membership;
+    this.kafka = kafka;
+    this.metrics = metrics;
+  }
 
-    Future<HttpServer> listen(String host, int port) {
-        Router router = Router.router(vertx);
-        router.get("/healthz").handler(request -> respond(request, 200, Map.of("alive", true)));
-        router.get("/readyz").handler(request -> ready(request, tenants.notReady()));
-        // For the readiness probe: one unhealthy deployment must not block a rolling update.
-        router.get("/readyz/instance")
-                .handler(request -> ready(request, tenants.instanceNotReady()));
-        router.get("/metrics").handler(this::metrics);
-        router.errorHandler(
-                400, request -> respond(request, 400, Map.of("error", "the URL is malformed")));
-        return vertx.createHttpServer().requestHandler(router).listen(port, host);
-    }
+  Future<HttpServer> listen(String host, int port) {
+    Router router = Router.router(vertx);
+    router.get("/healthz").handler(request -> respond(request, 200, Map.of("alive", true)));
+    router.get("/readyz").handler(request -> ready(request, tenants.notReady()));
+    // For the readiness probe: one unhealthy deployment must not block a rolling update.
+    router.get("/readyz/instance").handler(request -> ready(request, tenants.instanceNotReady()));
+    router.get("/metrics").handler(this::metrics);
+    router.errorHandler(
+        400, request -> respond(request, 400, Map.of("error", "the URL is malformed")));
+    return vertx.createHttpServer().requestHandler(router).listen(port, host);
+  }
 
-    private void ready(RoutingContext request, Map<String, String> tenantsMissing) {
-        kafka.reachable()
-                .timeout(KAFKA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .onComplete(
-                        answered -> {
-                            Map<String, Object> missing = new TreeMap<>(tenantsMissing);
-                            membership.notReady().ifPresent(why -> missing.put("(share)", why));
-                            if (answered.failed()) {
-                                missing.put("(kafka)", reason(answered.cause()));
-                            }
-                            respond(
-                                    request,
-                                    missing.isEmpty() ? 200 : 503,
-                                    Map.of(
-                                            "ready",
-                                            missing.isEmpty(),
-                                            "tenants",
-                                            tenants.names(),
-                                            "share",
-                                            share(),
-                                            "missing",
-                                            missing));
-                        });
-    }
+  private void ready(RoutingContext request, Map<String, String> tenantsMissing) {
+    kafka
+        .reachable()
+        .timeout(KAFKA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .onComplete(
+            answered -> {
+              Map<String, Object> missing = new TreeMap<>(tenantsMissing);
+              membership.notReady().ifPresent(why -> missing.put("(share)", why));
+              if (answered.failed()) {
+                missing.put("(kafka)", reason(answered.cause()));
+              }
+              respond(
+                  request,
+                  missing.isEmpty() ? 200 : 503,
+                  Map.of(
+                      "ready",
+                      missing.isEmpty(),
+                      "tenants",
+                      tenants.names(),
+                      "share",
+                      share(),
+                      "missing",
+                      missing));
+            });
+  }
 
-    private static String reason(Throwable failure) {
-        return failure instanceof AuthenticationException
-                ? "Kafka authentication failed: " + KafkaLogin.reason(failure)
-                : "the Kafka brokers are unreachable";
-    }
+  private static String reason(Throwable failure) {
+    return failure instanceof AuthenticationException
+        ? "Kafka authentication failed: " + KafkaLogin.reason(failure)
+        : "the Kafka brokers are unreachable";
+  }
 
-    private Map<String, Object> share() {
-        PartitionAssignment share = membership.share();
-        return Map.of(
-                "group",
-                share.mode().group(),
-                "partitionsHeld",
-                share.held().stream().sorted().toList(),
-                "partitions",
-                share.partitions());
-    }
+  private Map<String, Object> share() {
+    PartitionAssignment share = membership.share();
+    return Map.of(
+        "group",
+        share.mode().group(),
+        "partitionsHeld",
+        share.held().stream().sorted().toList(),
+        "partitions",
+        share.partitions());
+  }
 
-    private void metrics(RoutingContext request) {
-        vertx.executeBlocking(() -> metrics.scrape())
-                .onSuccess(
-                        text ->
-                                request.response()
-                                        .putHeader("Content-Type", "text/plain; version=0.0.4")
-                                        .end(text))
-                .onFailure(request::fail);
-    }
+  private void metrics(RoutingContext request) {
+    vertx
+        .executeBlocking(() -> metrics.scrape())
+        .onSuccess(
+            text ->
+                request.response().putHeader("Content-Type", "text/plain; version=0.0.4").end(text))
+        .onFailure(request::fail);
+  }
 
-    private static void respond(RoutingContext request, int code, Map<String, Object> body) {
-        request.response()
-                .setStatusCode(code)
-                .putHeader("Content-Type", "application/json")
-                .end(new JsonObject(body).encode());
-    }
+  private static void respond(RoutingContext request, int code, Map<String, Object> body) {
+    request
+        .response()
+        .setStatusCode(code)
+        .putHeader("Content-Type", "application/json")
+        .end(new JsonObject(body).encode());
+  }
 }

@@ -11,38 +11,38 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
 
 class BrokerProbeTest {
-    private Future<Void> brokers = Future.succeededFuture();
-    private long nanos;
-    private final BrokerProbe probe = new BrokerProbe(() -> brokers, () -> nanos);
+  private Future<Void> brokers = Future.succeededFuture();
+  private long nanos;
+  private final BrokerProbe probe = new BrokerProbe(() -> brokers, () -> nanos);
 
-    @Test
-    void a_probe_that_fails_while_records_arrive_shows_no_outage() {
-        Promise<Void> late = Promise.promise();
-        brokers = late.future();
-        probe.outage();
-        probe.delivered();
-        late.fail(new TimeoutException());
-        assertThat(probe.outage()).isEmpty();
+  @Test
+  void a_probe_that_fails_while_records_arrive_shows_no_outage() {
+    Promise<Void> late = Promise.promise();
+    brokers = late.future();
+    probe.outage();
+    probe.delivered();
+    late.fail(new TimeoutException());
+    assertThat(probe.outage()).isEmpty();
 
-        nanos += Duration.ofSeconds(1).toNanos();
-        assertThat(probe.outage()).contains(new KafkaOutage("no broker responds", false));
-    }
+    nanos += Duration.ofSeconds(1).toNanos();
+    assertThat(probe.outage()).contains(new KafkaOutage("no broker responds", false));
+  }
 
-    @Test
-    void an_outage_is_remembered_while_the_agents_reconnect() {
-        assertThat(probe.outage()).isEmpty();
+  @Test
+  void an_outage_is_remembered_while_the_agents_reconnect() {
+    assertThat(probe.outage()).isEmpty();
 
-        brokers = Future.failedFuture(new SaslAuthenticationException("no"));
-        assertThat(probe.outage()).as("the next probe is not due").isEmpty();
-        nanos += Duration.ofSeconds(1).toNanos();
-        String reason = "the brokers rejected the control plane's credentials";
-        assertThat(probe.outage()).contains(new KafkaOutage(reason, false));
+    brokers = Future.failedFuture(new SaslAuthenticationException("no"));
+    assertThat(probe.outage()).as("the next probe is not due").isEmpty();
+    nanos += Duration.ofSeconds(1).toNanos();
+    String reason = "the brokers rejected the control plane's credentials";
+    assertThat(probe.outage()).contains(new KafkaOutage(reason, false));
 
-        brokers = Future.succeededFuture();
-        nanos += Duration.ofSeconds(1).toNanos();
-        assertThat(probe.outage()).contains(new KafkaOutage(reason, true));
+    brokers = Future.succeededFuture();
+    nanos += Duration.ofSeconds(1).toNanos();
+    assertThat(probe.outage()).contains(new KafkaOutage(reason, true));
 
-        nanos += BrokerProbe.RECONNECT_TIME.toNanos();
-        assertThat(probe.outage()).isEmpty();
-    }
+    nanos += BrokerProbe.RECONNECT_TIME.toNanos();
+    assertThat(probe.outage()).isEmpty();
+  }
 }

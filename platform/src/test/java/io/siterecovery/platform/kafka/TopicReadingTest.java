@@ -12,41 +12,37 @@ import org.junit.jupiter.api.Test;
 
 class TopicReadingTest {
 
-    private final TopicReading reading =
-            new TopicReading(
-                    "dr-prod.drbd",
-                    new Meters(
-                            new SimpleMeterRegistry(),
-                            Map.of(
-                                    Metric.Label.TENANT,
-                                    "prod",
-                                    Metric.Label.TOPIC,
-                                    "dr-prod.drbd")));
+  private final TopicReading reading =
+      new TopicReading(
+          "dr-prod.drbd",
+          new Meters(
+              new SimpleMeterRegistry(),
+              Map.of(Metric.Label.TENANT, "prod", Metric.Label.TOPIC, "dr-prod.drbd")));
 
-    /** A new Kafka cluster refuses a reader until its ACLs exist, and that resets the position. */
-    @Test
-    void a_recreated_topic_is_distinguished_from_a_reread_one_after_a_refusal() {
-        assertThat(reading.startsOver(0, 100)).isFalse();
-        assertThat(reading.startsOver(1, 200)).isFalse();
-        reading.refuse(true);
-        reading.refuse(false);
-        assertThat(reading.startsOver(0, 100)).isFalse();
-        reading.refuse(true);
-        reading.refuse(false);
+  /** A new Kafka cluster refuses a reader until its ACLs exist, and that resets the position. */
+  @Test
+  void a_recreated_topic_is_distinguished_from_a_reread_one_after_a_refusal() {
+    assertThat(reading.startsOver(0, 100)).isFalse();
+    assertThat(reading.startsOver(1, 200)).isFalse();
+    reading.refuse(true);
+    reading.refuse(false);
+    assertThat(reading.startsOver(0, 100)).isFalse();
+    reading.refuse(true);
+    reading.refuse(false);
 
-        assertThat(reading.startsOver(0, 300)).isTrue();
-        assertThat(reading.startsOver(1, 400)).isFalse();
-    }
+    assertThat(reading.startsOver(0, 300)).isTrue();
+    assertThat(reading.startsOver(1, 400)).isFalse();
+  }
 
-    @Test
-    void of_a_flood_of_poison_the_log_names_one_record_a_second() {
-        long begun = Long.MAX_VALUE - 1;
+  @Test
+  void of_a_flood_of_poison_the_log_names_one_record_a_second() {
+    long begun = Long.MAX_VALUE - 1;
 
-        long named =
-                LongStream.range(0, 2_500)
-                        .filter(ms -> reading.mayLog(begun + Duration.ofMillis(ms).toNanos()))
-                        .count();
+    long named =
+        LongStream.range(0, 2_500)
+            .filter(ms -> reading.mayLog(begun + Duration.ofMillis(ms).toNanos()))
+            .count();
 
-        assertThat(named).isEqualTo(3);
-    }
+    assertThat(named).isEqualTo(3);
+  }
 }

@@ -24,44 +24,44 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 abstract class ClusterScene {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** Long enough for a first TLS handshake on a busy machine. */
-    static final Duration DEADLINE = Duration.ofSeconds(15);
+  /** Long enough for a first TLS handshake on a busy machine. */
+  static final Duration DEADLINE = Duration.ofSeconds(15);
 
-    static final String STATUS =
-            "{\"kind\":\"Status\",\"reason\":\"%s\",\"message\":\"%s\",\"code\":%d}";
+  static final String STATUS =
+      "{\"kind\":\"Status\",\"reason\":\"%s\",\"message\":\"%s\",\"code\":%d}";
 
-    @TempDir static Path dir;
-    static TestAuthority authority;
-    ScriptedApiServer server;
-    KubernetesCluster cluster;
+  @TempDir static Path dir;
+  static TestAuthority authority;
+  ScriptedApiServer server;
+  KubernetesCluster cluster;
 
-    @BeforeAll
-    static void makeCertificate() throws Exception {
-        authority = new TestAuthority(dir);
-    }
+  @BeforeAll
+  static void makeCertificate() throws Exception {
+    authority = new TestAuthority(dir);
+  }
 
-    @BeforeEach
-    void start(Vertx vertx) throws Exception {
-        server = new ScriptedApiServer(authority);
-        cluster = KubernetesCluster.of(vertx, "cluster1", server.kubeconfig(), DEADLINE, null);
-    }
+  @BeforeEach
+  void start(Vertx vertx) throws Exception {
+    server = new ScriptedApiServer(authority);
+    cluster = KubernetesCluster.of(vertx, "cluster1", server.kubeconfig(), DEADLINE, null);
+  }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-        server.close();
-    }
+  @AfterEach
+  void stop() {
+    cluster.close();
+    server.close();
+  }
 
-    static <T> T get(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-    }
+  static <T> T get(Future<T> future) throws Exception {
+    return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+  }
 
-    static KubernetesFailure failure(Future<?> future) {
-        Throwable thrown = catchThrowable(() -> get(future));
-        assertThat(thrown).isInstanceOf(ExecutionException.class);
-        assertThat(thrown.getCause()).isInstanceOf(KubernetesFailure.class);
-        return (KubernetesFailure) Objects.requireNonNull(thrown.getCause());
-    }
+  static KubernetesFailure failure(Future<?> future) {
+    Throwable thrown = catchThrowable(() -> get(future));
+    assertThat(thrown).isInstanceOf(ExecutionException.class);
+    assertThat(thrown.getCause()).isInstanceOf(KubernetesFailure.class);
+    return (KubernetesFailure) Objects.requireNonNull(thrown.getCause());
+  }
 }

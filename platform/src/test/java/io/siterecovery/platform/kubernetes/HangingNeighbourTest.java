@@ -24,46 +24,46 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 class HangingNeighbourTest {
 
-    private static final String UID = "0f7c9a52-6d1e-4b13-9f00-000000000001";
+  private static final String UID = "0f7c9a52-6d1e-4b13-9f00-000000000001";
 
-    /** Long enough for 64 TLS handshakes on a busy machine. The calls that hang do so as long. */
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
+  /** Long enough for 64 TLS handshakes on a busy machine. The calls that hang do so as long. */
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
 
-    private static final int MANY = 200;
+  private static final int MANY = 200;
 
-    @TempDir static Path dir;
+  @TempDir static Path dir;
 
-    @Test
-    void calls_to_a_hanging_api_server_delay_no_other_deployment(Vertx vertx) throws Exception {
-        TestAuthority authority = new TestAuthority(dir);
-        ClusterClients clients = new ClusterClients();
-        try (ScriptedApiServer hangs = new ScriptedApiServer(authority);
-                ScriptedApiServer responsive = new ScriptedApiServer(authority);
-                KubernetesCluster stuck = client(vertx, clients, "stuck", hangs);
-                KubernetesCluster fine = client(vertx, clients, "fine", responsive)) {
-            hangs.held = new CountDownLatch(1);
-            List<Future<Optional<GenericKubernetesResource>>> never = calls(stuck);
-            long begun = System.nanoTime();
-            for (Future<?> call : calls(fine)) {
-                call.toCompletionStage()
-                        .toCompletableFuture()
-                        .get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-            }
-            assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(DEADLINE);
-            assertThat(never).noneMatch(Future::isComplete);
-            hangs.held.countDown();
-        }
+  @Test
+  void calls_to_a_hanging_api_server_delay_no_other_deployment(Vertx vertx) throws Exception {
+    TestAuthority authority = new TestAuthority(dir);
+    ClusterClients clients = new ClusterClients();
+    try (ScriptedApiServer hangs = new ScriptedApiServer(authority);
+        ScriptedApiServer responsive = new ScriptedApiServer(authority);
+        KubernetesCluster stuck = client(vertx, clients, "stuck", hangs);
+        KubernetesCluster fine = client(vertx, clients, "fine", responsive)) {
+      hangs.held = new CountDownLatch(1);
+      List<Future<Optional<GenericKubernetesResource>>> never = calls(stuck);
+      long begun = System.nanoTime();
+      for (Future<?> call : calls(fine)) {
+        call.toCompletionStage()
+            .toCompletableFuture()
+            .get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+      }
+      assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(DEADLINE);
+      assertThat(never).noneMatch(Future::isComplete);
+      hangs.held.countDown();
     }
+  }
 
-    private static KubernetesCluster client(
-            Vertx vertx, ClusterClients clients, String tenant, ScriptedApiServer server) {
-        return clients.of(vertx, "dr", server.kubeconfig(), DEADLINE, UID, tenant, null);
-    }
+  private static KubernetesCluster client(
+      Vertx vertx, ClusterClients clients, String tenant, ScriptedApiServer server) {
+    return clients.of(vertx, "dr", server.kubeconfig(), DEADLINE, UID, tenant, null);
+  }
 
-    private static List<Future<Optional<GenericKubernetesResource>>> calls(
-            KubernetesCluster cluster) {
-        return Collections.nCopies(MANY, cluster).stream()
-                .map(c -> c.get(ResourceKind.CONFIG_MAP, "ns", "a"))
-                .toList();
-    }
+  private static List<Future<Optional<GenericKubernetesResource>>> calls(
+      KubernetesCluster cluster) {
+    return Collections.nCopies(MANY, cluster).stream()
+        .map(c -> c.get(ResourceKind.CONFIG_MAP, "ns", "a"))
+        .toList();
+  }
 }

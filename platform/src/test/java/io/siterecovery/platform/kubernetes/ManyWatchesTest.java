@@ -36,87 +36,86 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 class ManyWatchesTest {
 
-    private static final int STREAMS_OF_A_CONNECTION = 10;
-    private static final int WATCHES = 35;
-    private static final Duration DEADLINE = Duration.ofSeconds(15);
+  private static final int STREAMS_OF_A_CONNECTION = 10;
+  private static final int WATCHES = 35;
+  private static final Duration DEADLINE = Duration.ofSeconds(15);
 
-    private final CountDownLatch open = new CountDownLatch(WATCHES);
-    private final Set<HttpConnection> watched = ConcurrentHashMap.newKeySet();
-    private final Set<HttpConnection> probed = ConcurrentHashMap.newKeySet();
+  private final CountDownLatch open = new CountDownLatch(WATCHES);
+  private final Set<HttpConnection> watched = ConcurrentHashMap.newKeySet();
+  private final Set<HttpConnection> probed = ConcurrentHashMap.newKeySet();
 
-    @Test
-    void calls_complete_and_probes_check_each_connection(Vertx vertx, @TempDir Path dir)
-            throws Exception {
-        TestAuthority authority = new TestAuthority(dir);
-        HttpServer server = ClusterScene.get(listen(vertx, authority));
-        Kubeconfig kubeconfig =
-                new Kubeconfig(
-                        URI.create("https://localhost:" + server.actualPort()),
-                        authority.certificatePem(),
-                        new Kubeconfig.Credential.Token(SecretText.of("token")),
-                        null);
-        try (KubernetesCluster cluster =
-                KubernetesCluster.of(vertx, "cluster1", kubeconfig, DEADLINE, null)) {
-            for (int i = 0; i < WATCHES; i++) {
-                cluster.follow(
-                        ResourceKind.LEASE, "ns", Selector.named("lease-" + i), new Nothing());
-            }
-            assertThat(open.await(DEADLINE.toSeconds(), TimeUnit.SECONDS))
-                    .as("all watches are open but %s", open)
-                    .isTrue();
+  @Test
+  void calls_complete_and_probes_check_each_connection(Vertx vertx, @TempDir Path dir)
+      throws Exception {
+    TestAuthority authority = new TestAuthority(dir);
+    HttpServer server = ClusterScene.get(listen(vertx, authority));
+    Kubeconfig kubeconfig =
+        new Kubeconfig(
+            URI.create("https://localhost:" + server.actualPort()),
+            authority.certificatePem(),
+            new Kubeconfig.Credential.Token(SecretText.of("token")),
+            null);
+    try (KubernetesCluster cluster =
+        KubernetesCluster.of(vertx, "cluster1", kubeconfig, DEADLINE, null)) {
+      for (int i = 0; i < WATCHES; i++) {
+        cluster.follow(ResourceKind.LEASE, "ns", Selector.named("lease-" + i), new Nothing());
+      }
+      assertThat(open.await(DEADLINE.toSeconds(), TimeUnit.SECONDS))
+          .as("all watches are open but %s", open)
+          .isTrue();
 
-            assertThat(ClusterScene.get(cluster.get(ResourceKind.LEASE, "ns", "a"))).isPresent();
-            ClusterScene.get(cluster.probe(DEADLINE));
-            assertThat(probed).containsAll(watched);
-        }
+      assertThat(ClusterScene.get(cluster.get(ResourceKind.LEASE, "ns", "a"))).isPresent();
+      ClusterScene.get(cluster.probe(DEADLINE));
+      assertThat(probed).containsAll(watched);
     }
+  }
 
-    private Future<HttpServer> listen(Vertx vertx, TestAuthority authority) {
-        HttpServerOptions options =
-                new HttpServerOptions()
-                        .setHost("localhost")
-                        .setPort(0)
-                        .setSsl(true)
-                        .setUseAlpn(true)
-                        .setKeyCertOptions(
-                                new PemKeyCertOptions()
-                                        .setCertValue(Buffer.buffer(authority.certificatePem()))
-                                        .setKeyValue(Buffer.buffer(authority.keyPem())))
-                        .setInitialSettings(
-                                new Http2Settings()
-                                        .setMaxConcurrentStreams(STREAMS_OF_A_CONNECTION));
-        return vertx.createHttpServer(options).requestHandler(this::answer).listen();
+  private Future<HttpServer> listen(Vertx vertx, TestAuthority authority) {
+    HttpServerOptions options =
+        new HttpServerOptions()
+            .setHost("localhost")
+            .setPort(0)
+            .setSsl(true)
+            .setUseAlpn(true)
+            .setKeyCertOptions(
+                new PemKeyCertOptions()
+                    .setCertValue(Buffer.buffer(authority.certificatePem()))
+                    .setKeyValue(Buffer.buffer(authority.keyPem())))
+            .setInitialSettings(
+                new Http2Settings().setMaxConcurrentStreams(STREAMS_OF_A_CONNECTION));
+    return vertx.createHttpServer(options).requestHandler(this::answer).listen();
+  }
+
+  private void answer(HttpServerRequest request) {
+    if ("true".equals(request.getParam("watch"))) {
+      watched.add(request.connection());
+      request
+          .response()
+          .write(
+              """
+              {"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"2"}}}
+              """);
+      open.countDown();
+    } else {
+      if ("/version".equals(request.path())) {
+        probed.add(request.connection());
+      }
+      request.response().end("{\"items\":[],\"metadata\":{\"resourceVersion\":\"1\"}}");
     }
+  }
 
-    private void answer(HttpServerRequest request) {
-        if ("true".equals(request.getParam("watch"))) {
-            watched.add(request.connection());
-            request.response()
-                    .write(
-                            """
-                            {"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"2"}}}
-                            """);
-            open.countDown();
-        } else {
-            if ("/version".equals(request.path())) {
-                probed.add(request.connection());
-            }
-            request.response().end("{\"items\":[],\"metadata\":{\"resourceVersion\":\"1\"}}");
-        }
-    }
+  private static final class Nothing implements Follower {
 
-    private static final class Nothing implements Follower {
+    @Override
+    public void observed(GenericKubernetesResource object) {}
 
-        @Override
-        public void observed(GenericKubernetesResource object) {}
+    @Override
+    public void vanished(String namespace, String name) {}
 
-        @Override
-        public void vanished(String namespace, String name) {}
+    @Override
+    public void listed() {}
 
-        @Override
-        public void listed() {}
-
-        @Override
-        public void lost(KubernetesFailure failure) {}
-    }
+    @Override
+    public void lost(KubernetesFailure failure) {}
+  }
 }

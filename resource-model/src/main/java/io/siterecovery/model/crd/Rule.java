@@ -12,14 +12,14 @@ import java.lang.annotation.Target;
 @Repeatable(Rule.Several.class)
 public @interface Rule {
 
-    String value();
+  String value();
 
-    /** The message for the user when the rule is violated. */
-    String message();
+  /** The message for the user when the rule is violated. */
+  String message();
 
-    @Retention(RetentionPolicy.RUNTIME)
-    @Target({ElementType.TYPE, ElementType.RECORD_COMPONENT})
-    @interface Several {
-        Rule[] value();
-    }
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target({ElementType.TYPE, ElementType.RECORD_COMPONENT})
+  @interface Several {
+    Rule[] value();
+  }
 }

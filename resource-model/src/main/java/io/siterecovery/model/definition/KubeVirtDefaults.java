@@ -8,28 +8,28 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  */
 final class KubeVirtDefaults {
 
-    private static final String TEMPLATE = "/spec/template/metadata";
+  private static final String TEMPLATE = "/spec/template/metadata";
 
-    /** With this value or without one, the devices of a guest have the same PCI addresses. */
-    private static final String TOPOLOGY = "kubevirt.io/pci-topology-version";
+  /** With this value or without one, the devices of a guest have the same PCI addresses. */
+  private static final String TOPOLOGY = "kubevirt.io/pci-topology-version";
 
-    private static final String USUAL_TOPOLOGY = "v3";
+  private static final String USUAL_TOPOLOGY = "v3";
 
-    static void removeFrom(ObjectNode vm) {
-        if (!(vm.at(TEMPLATE) instanceof ObjectNode template)) {
-            return;
-        }
-        if (template.path("creationTimestamp").isNull()) {
-            template.remove("creationTimestamp");
-        }
-        if (template.path("annotations") instanceof ObjectNode annotations
-                && annotations.path(TOPOLOGY).asText().equals(USUAL_TOPOLOGY)) {
-            annotations.remove(TOPOLOGY);
-            if (annotations.isEmpty()) {
-                template.remove("annotations");
-            }
-        }
+  static void removeFrom(ObjectNode vm) {
+    if (!(vm.at(TEMPLATE) instanceof ObjectNode template)) {
+      return;
     }
+    if (template.path("creationTimestamp").isNull()) {
+      template.remove("creationTimestamp");
+    }
+    if (template.path("annotations") instanceof ObjectNode annotations
+        && annotations.path(TOPOLOGY).asText().equals(USUAL_TOPOLOGY)) {
+      annotations.remove(TOPOLOGY);
+      if (annotations.isEmpty()) {
+        template.remove("annotations");
+      }
+    }
+  }
 
-    private KubeVirtDefaults() {}
+  private KubeVirtDefaults() {}
 }

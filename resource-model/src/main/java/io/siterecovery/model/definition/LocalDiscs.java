@@ -14,59 +14,57 @@ import java.util.Set;
  */
 final class LocalDiscs {
 
-    private static final String INSTANCE = "/spec/template/spec";
-    private static final String DUMP = "/memoryDump/claimName";
-    private static final String DRIVES = "/domain/devices/disks";
-    private static final String SHARES = "/domain/devices/filesystems";
+  private static final String INSTANCE = "/spec/template/spec";
+  private static final String DUMP = "/memoryDump/claimName";
+  private static final String DRIVES = "/domain/devices/disks";
+  private static final String SHARES = "/domain/devices/filesystems";
 
-    static void remove(ObjectNode vm, Set<String> claims) {
-        JsonNode instance = vm.at(INSTANCE);
-        Set<String> names = namesOf(instance, claims);
-        for (JsonNode list :
-                new JsonNode[] {
-                    instance.path("volumes"), instance.at(DRIVES), instance.at(SHARES)
-                }) {
-            if (list instanceof ArrayNode all && !names.isEmpty()) {
-                all.removeIf(each -> names.contains(each.path("name").asText()));
-            }
-        }
-        if (!names.isEmpty() && instance.at(SHARES).isArray() && instance.at(SHARES).isEmpty()) {
-            instance.withObject("/domain/devices").remove("filesystems");
-        }
+  static void remove(ObjectNode vm, Set<String> claims) {
+    JsonNode instance = vm.at(INSTANCE);
+    Set<String> names = namesOf(instance, claims);
+    for (JsonNode list :
+        new JsonNode[] {instance.path("volumes"), instance.at(DRIVES), instance.at(SHARES)}) {
+      if (list instanceof ArrayNode all && !names.isEmpty()) {
+        all.removeIf(each -> names.contains(each.path("name").asText()));
+      }
     }
-
-    /**
-     * @param found in the form that copies have
-     */
-    static void keep(ObjectNode wanted, JsonNode found, Set<String> claims) {
-        Set<String> names = namesOf(found.at(INSTANCE), claims);
-        names.removeAll(namesOf(wanted.at(INSTANCE), claims));
-        if (!names.isEmpty()) {
-            for (String list : List.of("/volumes", DRIVES, SHARES)) {
-                keep(wanted, INSTANCE + list, found.at(INSTANCE + list), names);
-            }
-        }
+    if (!names.isEmpty() && instance.at(SHARES).isArray() && instance.at(SHARES).isEmpty()) {
+      instance.withObject("/domain/devices").remove("filesystems");
     }
+  }
 
-    private static void keep(ObjectNode wanted, String list, JsonNode found, Set<String> names) {
-        for (int i = 0; i < found.size(); i++) {
-            if (names.contains(found.get(i).path("name").asText())) {
-                ArrayNode all = wanted.withArray(list);
-                all.insert(Math.min(i, all.size()), found.get(i).deepCopy());
-            }
-        }
+  /**
+   * @param found in the form that copies have
+   */
+  static void keep(ObjectNode wanted, JsonNode found, Set<String> claims) {
+    Set<String> names = namesOf(found.at(INSTANCE), claims);
+    names.removeAll(namesOf(wanted.at(INSTANCE), claims));
+    if (!names.isEmpty()) {
+      for (String list : List.of("/volumes", DRIVES, SHARES)) {
+        keep(wanted, INSTANCE + list, found.at(INSTANCE + list), names);
+      }
     }
+  }
 
-    private static Set<String> namesOf(JsonNode instance, Set<String> claims) {
-        Set<String> names = new HashSet<>();
-        for (JsonNode volume : instance.path("volumes")) {
-            if (claims.contains(DefinitionCopy.claimOf(volume))
-                    || claims.contains(volume.at(DUMP).asText())) {
-                names.add(volume.path("name").asText());
-            }
-        }
-        return names;
+  private static void keep(ObjectNode wanted, String list, JsonNode found, Set<String> names) {
+    for (int i = 0; i < found.size(); i++) {
+      if (names.contains(found.get(i).path("name").asText())) {
+        ArrayNode all = wanted.withArray(list);
+        all.insert(Math.min(i, all.size()), found.get(i).deepCopy());
+      }
     }
+  }
 
-    private LocalDiscs() {}
+  private static Set<String> namesOf(JsonNode instance, Set<String> claims) {
+    Set<String> names = new HashSet<>();
+    for (JsonNode volume : instance.path("volumes")) {
+      if (claims.contains(DefinitionCopy.claimOf(volume))
+          || claims.contains(volume.at(DUMP).asText())) {
+        names.add(volume.path("name").asText());
+      }
+    }
+    return names;
+  }
+
+  private LocalDiscs() {}
 }

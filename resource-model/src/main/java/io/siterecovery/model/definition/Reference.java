@@ -10,10 +10,10 @@ import io.siterecovery.model.ResourceKind;
  */
 public record Reference(ResourceKind kind, String namespace, String name, boolean optional) {
 
-    @Override
-    public String toString() {
-        return namespace.isEmpty()
-                ? kind.kind() + " " + name
-                : kind.kind() + " " + namespace + "/" + name;
-    }
+  @Override
+  public String toString() {
+    return namespace.isEmpty()
+        ? kind.kind() + " " + name
+        : kind.kind() + " " + namespace + "/" + name;
+  }
 }

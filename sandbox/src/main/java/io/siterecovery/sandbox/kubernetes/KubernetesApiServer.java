@@ -36,268 +36,260 @@ import org.jspecify.annotations.Nullable;
  * they must not run on an event loop.
  */
 public final class KubernetesApiServer implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 30;
-    private static final String DEFINITIONS = "customresourcedefinitions.";
+  private static final long TIMEOUT_SECONDS = 30;
+  private static final String DEFINITIONS = "customresourcedefinitions.";
 
-    /**
-     * @param name of the cluster, and of the context in its kubeconfigs
-     * @param dir a folder that this server may use
-     * @param port 0 for any free one
-     * @param rsa true for RSA certificates, as kubeadm makes them, false for EC, which takes less
-     *     time
-     */
-    public record Options(String name, Path dir, int port, boolean rsa) {
+  /**
+   * @param name of the cluster, and of the context in its kubeconfigs
+   * @param dir a folder that this server may use
+   * @param port 0 for any free one
+   * @param rsa true for RSA certificates, as kubeadm makes them, false for EC, which takes less
+   *     time
+   */
+  public record Options(String name, Path dir, int port, boolean rsa) {
 
-        public Options(String name, Path dir, int port) {
-            this(name, dir, port, false);
-        }
+    public Options(String name, Path dir, int port) {
+      this(name, dir, port, false);
+    }
+  }
+
+  /** One successful write. */
+  public static final class HistoryEntry {
+    private final History.Entry entry;
+
+    private HistoryEntry(History.Entry entry) {
+      this.entry = entry;
     }
 
-    /** One successful write. */
-    public static final class HistoryEntry {
-        private final History.Entry entry;
-
-        private HistoryEntry(History.Entry entry) {
-            this.entry = entry;
-        }
-
-        public long nanoTime() {
-            return entry.nanoTime();
-        }
-
-        public Instant at() {
-            return entry.at();
-        }
-
-        public long resourceVersion() {
-            return entry.object().resourceVersion();
-        }
-
-        public String user() {
-            return entry.origin().user();
-        }
-
-        /**
-         * One of create, update, patch and delete. A delete is recorded when the object is gone.
-         */
-        public String verb() {
-            return entry.type() == Change.Type.DELETED ? "delete" : entry.origin().verb();
-        }
-
-        /** {@code plural.group}, or the plural alone in the core group. */
-        public String resource() {
-            return entry.resource();
-        }
-
-        public String namespace() {
-            return entry.object().namespace();
-        }
-
-        public String name() {
-            return entry.object().name();
-        }
-
-        /** The object as it was written, parsed again on each call. */
-        public JsonNode object() {
-            return entry.object().copy();
-        }
+    public long nanoTime() {
+      return entry.nanoTime();
     }
 
-    /**
-     * An object as it is stored.
-     *
-     * @param resource {@code plural.group}, or the plural alone in the core group
-     */
-    public record StoredObject(String resource, String json) {}
-
-    private final Vertx vertx;
-    private final Options options;
-    private final CertificateAuthority authority;
-    private final CertificateAuthority.Credential credential;
-    private final Cluster cluster = new Cluster();
-    private final OpenStreams streams = new OpenStreams();
-    private final WriteRequests writes = new WriteRequests();
-    private final Faults faults =
-            new Faults(streams::drop, streams::release, cluster.reader()::freeze);
-
-    private int port;
-    private @Nullable String deployment;
-
-    private KubernetesApiServer(Vertx vertx, Options options) {
-        this.vertx = vertx;
-        this.options = options;
-        port = options.port();
-        authority = new CertificateAuthority(options.name(), options.rsa());
-        credential = authority.server();
+    public Instant at() {
+      return entry.at();
     }
 
-    /** Starts a server. Returns when it serves requests. */
-    public static KubernetesApiServer start(Vertx vertx, Options options) {
-        KubernetesApiServer server = new KubernetesApiServer(vertx, options);
-        server.resume();
-        return server;
+    public long resourceVersion() {
+      return entry.object().resourceVersion();
+    }
+
+    public String user() {
+      return entry.origin().user();
+    }
+
+    /** One of create, update, patch and delete. A delete is recorded when the object is gone. */
+    public String verb() {
+      return entry.type() == Change.Type.DELETED ? "delete" : entry.origin().verb();
+    }
+
+    /** {@code plural.group}, or the plural alone in the core group. */
+    public String resource() {
+      return entry.resource();
+    }
+
+    public String namespace() {
+      return entry.object().namespace();
     }
 
     public String name() {
-        return options.name();
+      return entry.object().name();
     }
 
-    public synchronized int port() {
-        return port;
+    /** The object as it was written, parsed again on each call. */
+    public JsonNode object() {
+      return entry.object().copy();
     }
+  }
 
-    /**
-     * A kubeconfig with a client certificate of its own.
-     *
-     * @param user common name; "admin" with the group "system:masters" is the human
-     */
-    public String kubeconfig(String user, String... groups) {
-        return authority.kubeconfig(name(), port(), new User(user, List.of(groups)));
-    }
+  /**
+   * An object as it is stored.
+   *
+   * @param resource {@code plural.group}, or the plural alone in the core group
+   */
+  public record StoredObject(String resource, String json) {}
 
-    /**
-     * Passes requests below a path to a service, as a real API server does for its proxy and for
-     * aggregated APIs.
-     */
-    public void serve(String path, ProxiedService service) {
-        cluster.serve(List.of(path.split("/")), service);
-    }
+  private final Vertx vertx;
+  private final Options options;
+  private final CertificateAuthority authority;
+  private final CertificateAuthority.Credential credential;
+  private final Cluster cluster = new Cluster();
+  private final OpenStreams streams = new OpenStreams();
+  private final WriteRequests writes = new WriteRequests();
+  private final Faults faults =
+      new Faults(streams::drop, streams::release, cluster.reader()::freeze);
 
-    /** Lets kubelets serve the logs of pods. */
-    public void serveLogs(PodLogs kubelets) {
-        cluster.serveLogs(kubelets);
-    }
+  private int port;
+  private @Nullable String deployment;
 
-    /** Lets a webhook review all creates and updates, in place of the previous one. */
-    public void admitBy(AdmissionWebhook webhook) {
-        cluster.admitBy(webhook);
-    }
+  private KubernetesApiServer(Vertx vertx, Options options) {
+    this.vertx = vertx;
+    this.options = options;
+    port = options.port();
+    authority = new CertificateAuthority(options.name(), options.rsa());
+    credential = authority.server();
+  }
 
-    public String kubeSystemUid() {
-        Stored namespace = cluster.namespace("kube-system");
-        if (namespace == null) {
-            throw new IllegalStateException("somebody deleted kube-system");
-        }
-        return namespace.uid();
-    }
+  /** Starts a server. Returns when it serves requests. */
+  public static KubernetesApiServer start(Vertx vertx, Options options) {
+    KubernetesApiServer server = new KubernetesApiServer(vertx, options);
+    server.resume();
+    return server;
+  }
 
-    /** All stored objects, definitions of resources first. */
-    public List<StoredObject> objects() {
-        List<StoredObject> all = new ArrayList<>();
-        cluster.store()
-                .snapshot()
-                .forEach(
-                        (table, listing) ->
-                                listing.objects()
-                                        .forEach(
-                                                stored ->
-                                                        all.add(
-                                                                new StoredObject(
-                                                                        table.resource(),
-                                                                        new String(
-                                                                                stored.utf8(),
-                                                                                StandardCharsets
-                                                                                        .UTF_8)))));
-        all.sort(Comparator.comparing(stored -> !stored.resource().startsWith(DEFINITIONS)));
-        return all;
-    }
+  public String name() {
+    return options.name();
+  }
 
-    /**
-     * Stores an object from another server with its uid and status. It is not checked or completed.
-     * An existing object of the same name stays.
-     */
-    public void put(StoredObject object) {
-        List<String> selectable =
-                cluster.catalog().all().stream()
-                        .filter(resource -> resource.table().equals(object.resource()))
-                        .findFirst()
-                        .map(ApiResource::selectableFields)
-                        .orElse(List.of());
-        cluster.store()
-                .create(
-                        cluster.store().table(object.resource(), selectable),
-                        Json.reread(object.json().getBytes(StandardCharsets.UTF_8)),
-                        new Origin("copy", "create"));
-    }
+  public synchronized int port() {
+    return port;
+  }
 
-    /** Closes the listener and every connection, as if the server had died. */
-    public synchronized void stop() {
-        String running = deployment;
-        if (running != null) {
-            deployment = null;
-            await(vertx.undeploy(running));
-        }
-    }
+  /**
+   * A kubeconfig with a client certificate of its own.
+   *
+   * @param user common name; "admin" with the group "system:masters" is the human
+   */
+  public String kubeconfig(String user, String... groups) {
+    return authority.kubeconfig(name(), port(), new User(user, List.of(groups)));
+  }
 
-    public synchronized boolean isServing() {
-        return deployment != null;
-    }
+  /**
+   * Passes requests below a path to a service, as a real API server does for its proxy and for
+   * aggregated APIs.
+   */
+  public void serve(String path, ProxiedService service) {
+    cluster.serve(List.of(path.split("/")), service);
+  }
 
-    /** Serves again, on the same port and with the same objects. */
-    public synchronized void resume() {
-        if (deployment == null) {
-            Listener listener =
-                    new Listener(
-                            cluster,
-                            credential,
-                            authority.certificatePem(),
-                            faults,
-                            streams,
-                            writes,
-                            port);
-            deployment = await(vertx.deployVerticle(listener));
-            port = listener.actualPort();
-        }
-    }
+  /** Lets kubelets serve the logs of pods. */
+  public void serveLogs(PodLogs kubelets) {
+    cluster.serveLogs(kubelets);
+  }
 
-    /** The last successful writes, oldest first: as many as {@link History} holds. */
-    public List<HistoryEntry> history() {
-        return cluster.store().history().entries().stream().map(HistoryEntry::new).toList();
-    }
+  /** Lets a webhook review all creates and updates, in place of the previous one. */
+  public void admitBy(AdmissionWebhook webhook) {
+    cluster.admitBy(webhook);
+  }
 
-    /** The last write requests of all users, including those without an effect. */
-    public WriteRequests writeRequests() {
-        return writes;
+  public String kubeSystemUid() {
+    Stored namespace = cluster.namespace("kube-system");
+    if (namespace == null) {
+      throw new IllegalStateException("somebody deleted kube-system");
     }
+    return namespace.uid();
+  }
 
-    /**
-     * Requests that were refused because of a missing permission, in the words of the responses,
-     * each once.
-     */
-    public Set<String> refusals() {
-        return Set.copyOf(cluster.refusals());
-    }
+  /** All stored objects, definitions of resources first. */
+  public List<StoredObject> objects() {
+    List<StoredObject> all = new ArrayList<>();
+    cluster
+        .store()
+        .snapshot()
+        .forEach(
+            (table, listing) ->
+                listing
+                    .objects()
+                    .forEach(
+                        stored ->
+                            all.add(
+                                new StoredObject(
+                                    table.resource(),
+                                    new String(stored.utf8(), StandardCharsets.UTF_8)))));
+    all.sort(Comparator.comparing(stored -> !stored.resource().startsWith(DEFINITIONS)));
+    return all;
+  }
 
-    /** Faults that tests inject. */
-    public Faults faults() {
-        return faults;
-    }
+  /**
+   * Stores an object from another server with its uid and status. It is not checked or completed.
+   * An existing object of the same name stays.
+   */
+  public void put(StoredObject object) {
+    List<String> selectable =
+        cluster.catalog().all().stream()
+            .filter(resource -> resource.table().equals(object.resource()))
+            .findFirst()
+            .map(ApiResource::selectableFields)
+            .orElse(List.of());
+    cluster
+        .store()
+        .create(
+            cluster.store().table(object.resource(), selectable),
+            Json.reread(object.json().getBytes(StandardCharsets.UTF_8)),
+            new Origin("copy", "create"));
+  }
 
-    /** The resourceVersion of the last write. */
-    public long resourceVersion() {
-        return cluster.store().revision();
+  /** Closes the listener and every connection, as if the server had died. */
+  public synchronized void stop() {
+    String running = deployment;
+    if (running != null) {
+      deployment = null;
+      await(vertx.undeploy(running));
     }
+  }
 
-    /** Watches that are open now. */
-    public int openWatches() {
-        return cluster.store().watchCount();
-    }
+  public synchronized boolean isServing() {
+    return deployment != null;
+  }
 
-    /** Discards past changes. A watch from an old resourceVersion then gets 410 Gone. */
-    public void expireWatchHistory() {
-        cluster.store().forgetChanges();
+  /** Serves again, on the same port and with the same objects. */
+  public synchronized void resume() {
+    if (deployment == null) {
+      Listener listener =
+          new Listener(
+              cluster, credential, authority.certificatePem(), faults, streams, writes, port);
+      deployment = await(vertx.deployVerticle(listener));
+      port = listener.actualPort();
     }
+  }
 
-    @Override
-    public void close() {
-        stop();
-    }
+  /** The last successful writes, oldest first: as many as {@link History} holds. */
+  public List<HistoryEntry> history() {
+    return cluster.store().history().entries().stream().map(HistoryEntry::new).toList();
+  }
 
-    private static <T> T await(Future<T> future) {
-        try {
-            return future.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new IllegalStateException("the embedded API server did not answer in time", e);
-        }
+  /** The last write requests of all users, including those without an effect. */
+  public WriteRequests writeRequests() {
+    return writes;
+  }
+
+  /**
+   * Requests that were refused because of a missing permission, in the words of the responses, each
+   * once.
+   */
+  public Set<String> refusals() {
+    return Set.copyOf(cluster.refusals());
+  }
+
+  /** Faults that tests inject. */
+  public Faults faults() {
+    return faults;
+  }
+
+  /** The resourceVersion of the last write. */
+  public long resourceVersion() {
+    return cluster.store().revision();
+  }
+
+  /** Watches that are open now. */
+  public int openWatches() {
+    return cluster.store().watchCount();
+  }
+
+  /** Discards past changes. A watch from an old resourceVersion then gets 410 Gone. */
+  public void expireWatchHistory() {
+    cluster.store().forgetChanges();
+  }
+
+  @Override
+  public void close() {
+    stop();
+  }
+
+  private static <T> T await(Future<T> future) {
+    try {
+      return future.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw new IllegalStateException("the embedded API server did not answer in time", e);
     }
+  }
 }

@@ -14,75 +14,75 @@ import java.util.UUID;
  */
 final class Ledger {
 
-    static final int BLOCK_BYTES = 4096;
-    static final int SLOTS = 1024;
+  static final int BLOCK_BYTES = 4096;
+  static final int SLOTS = 1024;
 
-    /** Tells this disk's blocks from those of another one. */
-    private final String mark = UUID.randomUUID().toString().substring(0, 8) + ":";
+  /** Tells this disk's blocks from those of another one. */
+  private final String mark = UUID.randomUUID().toString().substring(0, 8) + ":";
 
-    private final Map<Integer, Long> expected = new HashMap<>();
-    private final Map<String, Long> acknowledged = new HashMap<>();
-    private long issued;
-    private long lost;
+  private final Map<Integer, Long> expected = new HashMap<>();
+  private final Map<String, Long> acknowledged = new HashMap<>();
+  private long issued;
+  private long lost;
 
-    record Block(long number, int slot, String text) {}
+  record Block(long number, int slot, String text) {}
 
-    synchronized Block next() {
-        long number = issued++;
-        return new Block(number, slotOf(number), mark + number);
-    }
+  synchronized Block next() {
+    long number = issued++;
+    return new Block(number, slotOf(number), mark + number);
+  }
 
-    synchronized void acknowledge(Block block, String node) {
-        expected.merge(block.slot(), block.number(), Math::max);
-        acknowledged.merge(node, 1L, Long::sum);
-    }
+  synchronized void acknowledge(Block block, String node) {
+    expected.merge(block.slot(), block.number(), Math::max);
+    acknowledged.merge(node, 1L, Long::sum);
+  }
 
-    /** The newest acknowledged block of each slot. Take it before reading the disk. */
-    synchronized Map<Integer, Long> expected() {
-        return Map.copyOf(expected);
-    }
+  /** The newest acknowledged block of each slot. Take it before reading the disk. */
+  synchronized Map<Integer, Long> expected() {
+    return Map.copyOf(expected);
+  }
 
-    /**
-     * Counts each block that the disk lacks, once. A newer block in its slot is no loss: it is a
-     * later write, acknowledged or not.
-     *
-     * @param disk the lines read from it, in order, with the padding of one block before the next
-     */
-    synchronized void audit(Map<Integer, Long> wanted, List<String> disk) {
-        Map<Integer, Long> found = new HashMap<>();
-        long offset = 0;
-        for (String line : disk) {
-            int start = line.lastIndexOf(mark);
-            String digits = start < 0 ? "" : line.substring(start + mark.length());
-            if (digits.matches("\\d{1,18}")) {
-                long number = Long.parseLong(digits);
-                if (offset + start == (long) slotOf(number) * BLOCK_BYTES) {
-                    found.put(slotOf(number), number);
-                }
-            }
-            offset += line.length() + 1;
+  /**
+   * Counts each block that the disk lacks, once. A newer block in its slot is no loss: it is a
+   * later write, acknowledged or not.
+   *
+   * @param disk the lines read from it, in order, with the padding of one block before the next
+   */
+  synchronized void audit(Map<Integer, Long> wanted, List<String> disk) {
+    Map<Integer, Long> found = new HashMap<>();
+    long offset = 0;
+    for (String line : disk) {
+      int start = line.lastIndexOf(mark);
+      String digits = start < 0 ? "" : line.substring(start + mark.length());
+      if (digits.matches("\\d{1,18}")) {
+        long number = Long.parseLong(digits);
+        if (offset + start == (long) slotOf(number) * BLOCK_BYTES) {
+          found.put(slotOf(number), number);
         }
-        wanted.forEach(
-                (slot, number) -> {
-                    if (found.getOrDefault(slot, -1L) < number && expected.remove(slot, number)) {
-                        lost++;
-                    }
-                });
+      }
+      offset += line.length() + 1;
     }
+    wanted.forEach(
+        (slot, number) -> {
+          if (found.getOrDefault(slot, -1L) < number && expected.remove(slot, number)) {
+            lost++;
+          }
+        });
+  }
 
-    synchronized long acknowledgedBlocks() {
-        return acknowledged.values().stream().mapToLong(Long::longValue).sum();
-    }
+  synchronized long acknowledgedBlocks() {
+    return acknowledged.values().stream().mapToLong(Long::longValue).sum();
+  }
 
-    synchronized long acknowledgedBlocks(String node) {
-        return acknowledged.getOrDefault(node, 0L);
-    }
+  synchronized long acknowledgedBlocks(String node) {
+    return acknowledged.getOrDefault(node, 0L);
+  }
 
-    synchronized long lostBlocks() {
-        return lost;
-    }
+  synchronized long lostBlocks() {
+    return lost;
+  }
 
-    private static int slotOf(long number) {
-        return (int) (number % SLOTS);
-    }
+  private static int slotOf(long number) {
+    return (int) (number % SLOTS);
+  }
 }

@@ -7,9 +7,9 @@ package io.siterecovery.sandbox.lab;
  */
 record Node(String name, String site, int number, SiteDisk disk) {
 
-    static final int MAX = 32;
+  static final int MAX = 32;
 
-    String address() {
-        return "10.9.0." + number;
-    }
+  String address() {
+    return "10.9.0." + number;
+  }
 }

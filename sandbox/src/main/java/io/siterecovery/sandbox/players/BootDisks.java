@@ -10,48 +10,46 @@ import java.util.Optional;
  */
 final class BootDisks {
 
-    /** The simulated guests write this much in a second, and the test guest one number. */
-    private static final long BYTES_PER_NUMBER = 64 << 10;
+  /** The simulated guests write this much in a second, and the test guest one number. */
+  private static final long BYTES_PER_NUMBER = 64 << 10;
 
-    /**
-     * @param bootSector one character for each byte
-     * @param highest the last number that the test guest wrote
-     */
-    record Content(String bootSector, long highest) {}
+  /**
+   * @param bootSector one character for each byte
+   * @param highest the last number that the test guest wrote
+   */
+  record Content(String bootSector, long highest) {}
 
-    private final Map<String, Content> disks = new HashMap<>();
-    private final Map<String, Long> knownLoss = new HashMap<>();
+  private final Map<String, Content> disks = new HashMap<>();
+  private final Map<String, Long> knownLoss = new HashMap<>();
 
-    synchronized void store(String disk, Content content) {
-        disks.put(disk, content);
+  synchronized void store(String disk, Content content) {
+    disks.put(disk, content);
+  }
+
+  /**
+   * Reads a disk that a guest has just opened.
+   *
+   * @param lostBytes all acknowledged writes that DRBD has lost on it so far
+   */
+  synchronized Optional<Content> read(String disk, long lostBytes) {
+    long fresh = lostBytes - knownLoss.getOrDefault(disk, 0L);
+    knownLoss.put(disk, lostBytes);
+    long lost = Math.ceilDiv(Math.max(0, fresh), BYTES_PER_NUMBER);
+    return Optional.ofNullable(
+        disks.computeIfPresent(
+            disk, (_, was) -> new Content(was.bootSector(), Math.max(0, was.highest() - lost))));
+  }
+
+  synchronized void copy(String from, String to) {
+    Content content = disks.get(from);
+    disks.compute(to, (_, _) -> content);
+  }
+
+  /** Two names stand for one disk, which has what was written under either. */
+  synchronized void merge(String from, String to) {
+    Content content = disks.get(from);
+    if (content != null) {
+      disks.merge(to, content, (a, b) -> a.highest() < b.highest() ? b : a);
     }
-
-    /**
-     * Reads a disk that a guest has just opened.
-     *
-     * @param lostBytes all acknowledged writes that DRBD has lost on it so far
-     */
-    synchronized Optional<Content> read(String disk, long lostBytes) {
-        long fresh = lostBytes - knownLoss.getOrDefault(disk, 0L);
-        knownLoss.put(disk, lostBytes);
-        long lost = Math.ceilDiv(Math.max(0, fresh), BYTES_PER_NUMBER);
-        return Optional.ofNullable(
-                disks.computeIfPresent(
-                        disk,
-                        (_, was) ->
-                                new Content(was.bootSector(), Math.max(0, was.highest() - lost))));
-    }
-
-    synchronized void copy(String from, String to) {
-        Content content = disks.get(from);
-        disks.compute(to, (_, _) -> content);
-    }
-
-    /** Two names stand for one disk, which has what was written under either. */
-    synchronized void merge(String from, String to) {
-        Content content = disks.get(from);
-        if (content != null) {
-            disks.merge(to, content, (a, b) -> a.highest() < b.highest() ? b : a);
-        }
-    }
+  }
 }

@@ -12,40 +12,40 @@ import java.util.Objects;
  */
 final class DeadHosts {
 
-    private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
+  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
-    private final ClusterView view;
-    private final DrbdHosts drbd;
+  private final ClusterView view;
+  private final DrbdHosts drbd;
 
-    DeadHosts(ClusterView view, DrbdHosts drbd) {
-        this.view = view;
-        this.drbd = drbd;
-    }
+  DeadHosts(ClusterView view, DrbdHosts drbd) {
+    this.view = view;
+    this.drbd = drbd;
+  }
 
-    boolean areUnreachable(String node) {
-        return !drbd.isPowered(node)
-                && view.nodes.get(null, node).filter(n -> !isGivenUp(n)).isPresent();
-    }
+  boolean areUnreachable(String node) {
+    return !drbd.isPowered(node)
+        && view.nodes.get(null, node).filter(n -> !isGivenUp(n)).isPresent();
+  }
 
-    /** A kubelet reports its node's boot before it starts a pod or reports one as lost. */
-    boolean isBooting(String node) {
-        return view.nodes
-                .get(null, node)
-                .filter(n -> NodePlayer.hasUnreportedBoot(n, drbd))
-                .isPresent();
-    }
+  /** A kubelet reports its node's boot before it starts a pod or reports one as lost. */
+  boolean isBooting(String node) {
+    return view.nodes
+        .get(null, node)
+        .filter(n -> NodePlayer.hasUnreportedBoot(n, drbd))
+        .isPresent();
+  }
 
-    boolean keep(Pod pod) {
-        return areUnreachable(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
-    }
+  boolean keep(Pod pod) {
+    return areUnreachable(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
+  }
 
-    boolean keep(VolumeAttachment attachment) {
-        return areUnreachable(attachment.getSpec().getNodeName());
-    }
+  boolean keep(VolumeAttachment attachment) {
+    return areUnreachable(attachment.getSpec().getNodeName());
+  }
 
-    private static boolean isGivenUp(Node node) {
-        return node.getSpec() != null
-                && node.getSpec().getTaints().stream()
-                        .anyMatch(taint -> taint.getKey().equals(OUT_OF_SERVICE));
-    }
+  private static boolean isGivenUp(Node node) {
+    return node.getSpec() != null
+        && node.getSpec().getTaints().stream()
+            .anyMatch(taint -> taint.getKey().equals(OUT_OF_SERVICE));
+  }
 }

@@ -9,5 +9,5 @@ import java.time.Duration;
  * @param vmBoot from all volumes attached until the VMI is {@code Running}
  */
 public record Delays(Duration vmStop, Duration vmBoot) {
-    public static final Delays NONE = new Delays(Duration.ZERO, Duration.ZERO);
+  public static final Delays NONE = new Delays(Duration.ZERO, Duration.ZERO);
 }

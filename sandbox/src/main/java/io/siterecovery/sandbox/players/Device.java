@@ -8,20 +8,20 @@ import java.time.LocalDateTime;
  */
 final class Device {
 
-    final Volume volume;
-    boolean open;
-    LocalDateTime openedAt = LocalDateTime.MIN;
-    long readKib;
-    long writtenKib;
+  final Volume volume;
+  boolean open;
+  LocalDateTime openedAt = LocalDateTime.MIN;
+  long readKib;
+  long writtenKib;
 
-    Device(Volume volume) {
-        this.volume = volume;
-    }
+  Device(Volume volume) {
+    this.volume = volume;
+  }
 
-    /** The counters are in the kernel's memory, so they restart with the node. */
-    void reset() {
-        open = false;
-        readKib = 0;
-        writtenKib = 0;
-    }
+  /** The counters are in the kernel's memory, so they restart with the node. */
+  void reset() {
+    open = false;
+    readKib = 0;
+    writtenKib = 0;
+  }
 }

@@ -12,41 +12,41 @@ import java.util.Set;
  */
 public final class DeviceUses {
 
-    public enum Use {
-        OPENED,
-        CLOSED
+  public enum Use {
+    OPENED,
+    CLOSED
+  }
+
+  /** A resource became usable, or ceased to be, on one node; {@code nanoTime} orders them. */
+  public record Event(long nanoTime, String node, String resource, Use use) {}
+
+  private final List<Event> events = new ArrayList<>();
+
+  /** Notes a change. Must be called after each call that may open or close a replica. */
+  synchronized void track(Replica replica, boolean wasOpen) {
+    if (replica.open() != wasOpen) {
+      track(replica.node, replica.resource.name, wasOpen ? Use.CLOSED : Use.OPENED);
     }
+  }
 
-    /** A resource became usable, or ceased to be, on one node; {@code nanoTime} orders them. */
-    public record Event(long nanoTime, String node, String resource, Use use) {}
+  public synchronized void track(String node, String resource, Use use) {
+    events.add(new Event(System.nanoTime(), node, resource, use));
+  }
 
-    private final List<Event> events = new ArrayList<>();
-
-    /** Notes a change. Must be called after each call that may open or close a replica. */
-    synchronized void track(Replica replica, boolean wasOpen) {
-        if (replica.open() != wasOpen) {
-            track(replica.node, replica.resource.name, wasOpen ? Use.CLOSED : Use.OPENED);
-        }
+  /** The moments at which a resource was open on two nodes at once. */
+  public synchronized List<Event> doubled() {
+    Map<String, Set<String>> open = new HashMap<>();
+    List<Event> doubled = new ArrayList<>();
+    for (Event event : events) {
+      Set<String> on = open.computeIfAbsent(event.resource(), _ -> new HashSet<>());
+      switch (event.use()) {
+        case OPENED -> on.add(event.node());
+        case CLOSED -> on.remove(event.node());
+      }
+      if (on.size() > 1) {
+        doubled.add(event);
+      }
     }
-
-    public synchronized void track(String node, String resource, Use use) {
-        events.add(new Event(System.nanoTime(), node, resource, use));
-    }
-
-    /** The moments at which a resource was open on two nodes at once. */
-    public synchronized List<Event> doubled() {
-        Map<String, Set<String>> open = new HashMap<>();
-        List<Event> doubled = new ArrayList<>();
-        for (Event event : events) {
-            Set<String> on = open.computeIfAbsent(event.resource(), _ -> new HashSet<>());
-            switch (event.use()) {
-                case OPENED -> on.add(event.node());
-                case CLOSED -> on.remove(event.node());
-            }
-            if (on.size() > 1) {
-                doubled.add(event);
-            }
-        }
-        return doubled;
-    }
+    return doubled;
+  }
 }

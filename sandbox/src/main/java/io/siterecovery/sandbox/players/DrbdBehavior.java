@@ -14,16 +14,16 @@ import java.time.Duration;
  *     without copying the writes that protocol A had in flight
  */
 public record DrbdBehavior(
-        Duration peerTimeout, Duration promotion, boolean staleOutOfSync, boolean forgetsWrites) {
+    Duration peerTimeout, Duration promotion, boolean staleOutOfSync, boolean forgetsWrites) {
 
-    public static final DrbdBehavior IDEAL =
-            new DrbdBehavior(Duration.ZERO, Duration.ZERO, false, false);
+  public static final DrbdBehavior IDEAL =
+      new DrbdBehavior(Duration.ZERO, Duration.ZERO, false, false);
 
-    /** DRBD 9.3.3 with default timeouts noticed a loss after 5 to 18 s. */
-    public static final DrbdBehavior RECORDED =
-            new DrbdBehavior(Duration.ofSeconds(10), Duration.ofMillis(500), true, true);
+  /** DRBD 9.3.3 with default timeouts noticed a loss after 5 to 18 s. */
+  public static final DrbdBehavior RECORDED =
+      new DrbdBehavior(Duration.ofSeconds(10), Duration.ofMillis(500), true, true);
 
-    public DrbdBehavior withPeerTimeout(Duration timeout) {
-        return new DrbdBehavior(timeout, promotion, staleOutOfSync, forgetsWrites);
-    }
+  public DrbdBehavior withPeerTimeout(Duration timeout) {
+    return new DrbdBehavior(timeout, promotion, staleOutOfSync, forgetsWrites);
+  }
 }

@@ -13,39 +13,39 @@ import java.util.List;
  */
 record EventObject(String kind, String resource, String identity, String gone, List<Field> fields) {
 
-    EventObject {
-        fields = List.copyOf(fields);
+  EventObject {
+    fields = List.copyOf(fields);
+  }
+
+  String id() {
+    return kind + " " + identity;
+  }
+
+  /** Fields of one group are printed together when one of them changed. */
+  record Field(String key, String value, String group) {
+
+    static final String STATISTICS = "statistics";
+
+    /** Printed on every line of its object, changed or not. */
+    static final String ALWAYS = "always";
+
+    /** A statistic that a change line carries only when it moved. */
+    static final String BLOCKED = "blocked";
+
+    static Field of(String key, String value) {
+      return new Field(key, value, key);
     }
 
-    String id() {
-        return kind + " " + identity;
+    static Field grouped(String key, String value, String group) {
+      return new Field(key, value, group);
     }
 
-    /** Fields of one group are printed together when one of them changed. */
-    record Field(String key, String value, String group) {
-
-        static final String STATISTICS = "statistics";
-
-        /** Printed on every line of its object, changed or not. */
-        static final String ALWAYS = "always";
-
-        /** A statistic that a change line carries only when it moved. */
-        static final String BLOCKED = "blocked";
-
-        static Field of(String key, String value) {
-            return new Field(key, value, key);
-        }
-
-        static Field grouped(String key, String value, String group) {
-            return new Field(key, value, group);
-        }
-
-        static Field statistic(String key, Object value) {
-            return new Field(key, value.toString(), STATISTICS);
-        }
-
-        boolean isStatistic() {
-            return group.equals(STATISTICS) || group.equals(BLOCKED);
-        }
+    static Field statistic(String key, Object value) {
+      return new Field(key, value.toString(), STATISTICS);
     }
+
+    boolean isStatistic() {
+      return group.equals(STATISTICS) || group.equals(BLOCKED);
+    }
+  }
 }

@@ -14,206 +14,203 @@ import org.jspecify.annotations.Nullable;
 /** KubeVirt's names and states, and functions to read its two kinds. */
 final class KubeVirt {
 
-    static final String LAUNCHER_LABEL = "kubevirt.io";
-    static final String LAUNCHER = "virt-launcher";
-    static final String VM_LABEL = "vm.kubevirt.io/name";
+  static final String LAUNCHER_LABEL = "kubevirt.io";
+  static final String LAUNCHER = "virt-launcher";
+  static final String VM_LABEL = "vm.kubevirt.io/name";
 
-    /** Keeps a deleted VM until its VMI is gone, and a deleted VMI until its guest is off. */
-    static final String CONTROLLER_FINALIZER = "kubevirt.io/virtualMachineControllerFinalize";
+  /** Keeps a deleted VM until its VMI is gone, and a deleted VMI until its guest is off. */
+  static final String CONTROLLER_FINALIZER = "kubevirt.io/virtualMachineControllerFinalize";
 
-    /** Keeps a deleted VMI until its pod is gone. */
-    static final String POD_FINALIZER = "kubevirt.io/foregroundDeleteVirtualMachine";
+  /** Keeps a deleted VMI until its pod is gone. */
+  static final String POD_FINALIZER = "kubevirt.io/foregroundDeleteVirtualMachine";
 
-    static final String RERUN = "RerunOnFailure";
+  static final String RERUN = "RerunOnFailure";
 
-    static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
-    static final ResourceDefinitionContext VMI =
-            kind("VirtualMachineInstance", "virtualmachineinstances");
+  static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
+  static final ResourceDefinitionContext VMI =
+      kind("VirtualMachineInstance", "virtualmachineinstances");
 
-    /** The power state that the spec of a VM requires. */
-    enum DesiredState {
-        RUN,
-        STOP,
-        /** Manual: the VM stays as it is. */
-        LEAVE
+  /** The power state that the spec of a VM requires. */
+  enum DesiredState {
+    RUN,
+    STOP,
+    /** Manual: the VM stays as it is. */
+    LEAVE
+  }
+
+  private KubeVirt() {}
+
+  static String vmPath(String namespace, String name) {
+    return "/apis/kubevirt.io/v1/namespaces/%s/virtualmachines/%s".formatted(namespace, name);
+  }
+
+  static String vmiPath(String namespace, String name) {
+    return "/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances/%s"
+        .formatted(namespace, name);
+  }
+
+  static DesiredState desiredState(GenericKubernetesResource vm) {
+    Object running = vm.get("spec", "running");
+    if (running != null) {
+      return Boolean.TRUE.equals(running) ? DesiredState.RUN : DesiredState.STOP;
     }
+    Object strategy = vm.get("spec", "runStrategy");
+    return switch (String.valueOf(strategy)) {
+      case "Always", "RerunOnFailure", "Once" -> DesiredState.RUN;
+      case "Halted" -> DesiredState.STOP;
+      default -> hasStartRequest(vm) ? DesiredState.RUN : DesiredState.LEAVE;
+    };
+  }
 
-    private KubeVirt() {}
-
-    static String vmPath(String namespace, String name) {
-        return "/apis/kubevirt.io/v1/namespaces/%s/virtualmachines/%s".formatted(namespace, name);
+  /** The strategy that KubeVirt follows and repeats in the VM's status. */
+  static String strategy(GenericKubernetesResource vm) {
+    Boolean running = vm.get("spec", "running");
+    if (running != null) {
+      return running ? "Always" : "Halted";
     }
+    return Objects.requireNonNullElse(vm.get("spec", "runStrategy"), "");
+  }
 
-    static String vmiPath(String namespace, String name) {
-        return "/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances/%s"
-                .formatted(namespace, name);
-    }
+  static boolean hasStartRequest(GenericKubernetesResource vm) {
+    return StateChangeRequests.of(vm).startsNext();
+  }
 
-    static DesiredState desiredState(GenericKubernetesResource vm) {
-        Object running = vm.get("spec", "running");
-        if (running != null) {
-            return Boolean.TRUE.equals(running) ? DesiredState.RUN : DesiredState.STOP;
-        }
-        Object strategy = vm.get("spec", "runStrategy");
-        return switch (String.valueOf(strategy)) {
-            case "Always", "RerunOnFailure", "Once" -> DesiredState.RUN;
-            case "Halted" -> DesiredState.STOP;
-            default -> hasStartRequest(vm) ? DesiredState.RUN : DesiredState.LEAVE;
-        };
-    }
+  /** The part of a merge patch of the spec that sets the field which the VM uses. */
+  static Map<String, ?> switched(GenericKubernetesResource vm, boolean on) {
+    return vm.get("spec", "running") == null
+        ? Map.of("runStrategy", on ? "Always" : "Halted")
+        : Map.of("running", on);
+  }
 
-    /** The strategy that KubeVirt follows and repeats in the VM's status. */
-    static String strategy(GenericKubernetesResource vm) {
-        Boolean running = vm.get("spec", "running");
-        if (running != null) {
-            return running ? "Always" : "Halted";
-        }
-        return Objects.requireNonNullElse(vm.get("spec", "runStrategy"), "");
-    }
+  /** Whether the guest of a RerunOnFailure VM has failed, and no restart is requested yet. */
+  static boolean needsRerun(GenericKubernetesResource vm, GenericKubernetesResource vmi) {
+    return strategy(vm).equals(RERUN)
+        && phase(vmi).equals("Failed")
+        && !isDeleting(vmi)
+        && StateChangeRequests.of(vm).isEmpty();
+  }
 
-    static boolean hasStartRequest(GenericKubernetesResource vm) {
-        return StateChangeRequests.of(vm).startsNext();
-    }
+  /** Whether the VMI of a guest that has ended stays, and nothing follows it. */
+  static boolean keepsEnded(GenericKubernetesResource vm) {
+    return strategy(vm).equals("Once")
+        || (strategy(vm).equals("Manual") && StateChangeRequests.of(vm).isEmpty());
+  }
 
-    /** The part of a merge patch of the spec that sets the field which the VM uses. */
-    static Map<String, ?> switched(GenericKubernetesResource vm, boolean on) {
-        return vm.get("spec", "running") == null
-                ? Map.of("runStrategy", on ? "Always" : "Halted")
-                : Map.of("running", on);
-    }
+  /** Whether the VM was switched off under the strategy that it has, and did not fail. */
+  static boolean isLeftOff(GenericKubernetesResource vm) {
+    return strategy(vm).equals(RERUN)
+        && RERUN.equals(vm.get("status", "runStrategy"))
+        && !hasStartRequest(vm);
+  }
 
-    /** Whether the guest of a RerunOnFailure VM has failed, and no restart is requested yet. */
-    static boolean needsRerun(GenericKubernetesResource vm, GenericKubernetesResource vmi) {
-        return strategy(vm).equals(RERUN)
-                && phase(vmi).equals("Failed")
-                && !isDeleting(vmi)
-                && StateChangeRequests.of(vm).isEmpty();
-    }
+  static String phase(GenericKubernetesResource vmi) {
+    return Objects.requireNonNullElse(vmi.get("status", "phase"), "");
+  }
 
-    /** Whether the VMI of a guest that has ended stays, and nothing follows it. */
-    static boolean keepsEnded(GenericKubernetesResource vm) {
-        return strategy(vm).equals("Once")
-                || (strategy(vm).equals("Manual") && StateChangeRequests.of(vm).isEmpty());
-    }
+  static @Nullable String nodeName(GenericKubernetesResource vmi) {
+    return vmi.get("status", "nodeName");
+  }
 
-    /** Whether the VM was switched off under the strategy that it has, and did not fail. */
-    static boolean isLeftOff(GenericKubernetesResource vm) {
-        return strategy(vm).equals(RERUN)
-                && RERUN.equals(vm.get("status", "runStrategy"))
-                && !hasStartRequest(vm);
-    }
+  static boolean isFinal(GenericKubernetesResource vmi) {
+    return phase(vmi).equals("Succeeded") || phase(vmi).equals("Failed");
+  }
 
-    static String phase(GenericKubernetesResource vmi) {
-        return Objects.requireNonNullElse(vmi.get("status", "phase"), "");
-    }
+  static boolean isRunning(GenericKubernetesResource vmi) {
+    return phase(vmi).equals("Running");
+  }
 
-    static @Nullable String nodeName(GenericKubernetesResource vmi) {
-        return vmi.get("status", "nodeName");
-    }
+  static boolean isReady(GenericKubernetesResource vmi) {
+    return has(vmi, "Ready");
+  }
 
-    static boolean isFinal(GenericKubernetesResource vmi) {
-        return phase(vmi).equals("Succeeded") || phase(vmi).equals("Failed");
-    }
+  static boolean has(GenericKubernetesResource vmi, String condition) {
+    List<Map<String, String>> conditions = vmi.get("status", "conditions");
+    return conditions != null
+        && conditions.stream()
+            .anyMatch(c -> condition.equals(c.get("type")) && "True".equals(c.get("status")));
+  }
 
-    static boolean isRunning(GenericKubernetesResource vmi) {
-        return phase(vmi).equals("Running");
-    }
+  static boolean hangs(GenericKubernetesResource vmi) {
+    return isMarked(vmi, WorkloadPlayers.HANGS);
+  }
 
-    static boolean isReady(GenericKubernetesResource vmi) {
-        return has(vmi, "Ready");
-    }
+  /** Whether its guest has an agent that its conditions do not report yet. */
+  static boolean hasNewAgent(GenericKubernetesResource vmi) {
+    return isMarked(vmi, WorkloadPlayers.AGENT) && !has(vmi, "AgentConnected");
+  }
 
-    static boolean has(GenericKubernetesResource vmi, String condition) {
-        List<Map<String, String>> conditions = vmi.get("status", "conditions");
-        return conditions != null
-                && conditions.stream()
-                        .anyMatch(
-                                c ->
-                                        condition.equals(c.get("type"))
-                                                && "True".equals(c.get("status")));
-    }
+  private static boolean isMarked(GenericKubernetesResource vmi, String annotation) {
+    Map<String, String> annotations = vmi.getMetadata().getAnnotations();
+    return annotations != null && annotations.containsKey(annotation);
+  }
 
-    static boolean hangs(GenericKubernetesResource vmi) {
-        return isMarked(vmi, WorkloadPlayers.HANGS);
-    }
+  static boolean isDeleting(HasMetadata object) {
+    return object.getMetadata().getDeletionTimestamp() != null;
+  }
 
-    /** Whether its guest has an agent that its conditions do not report yet. */
-    static boolean hasNewAgent(GenericKubernetesResource vmi) {
-        return isMarked(vmi, WorkloadPlayers.AGENT) && !has(vmi, "AgentConnected");
-    }
+  /** The uid of the VM that a VMI belongs to; empty for one that a user made by hand. */
+  static Optional<String> ownerVm(GenericKubernetesResource vmi) {
+    return vmi.getMetadata().getOwnerReferences().stream()
+        .filter(o -> o.getKind().equals("VirtualMachine"))
+        .map(OwnerReference::getUid)
+        .findFirst();
+  }
 
-    private static boolean isMarked(GenericKubernetesResource vmi, String annotation) {
-        Map<String, String> annotations = vmi.getMetadata().getAnnotations();
-        return annotations != null && annotations.containsKey(annotation);
-    }
+  /** Names of the PersistentVolumeClaims that the disks of a VMI use, in order. */
+  static List<String> pvcs(GenericKubernetesResource vmi) {
+    return volumes(vmi).stream().flatMap(v -> claim(v).stream()).distinct().toList();
+  }
 
-    static boolean isDeleting(HasMetadata object) {
-        return object.getMetadata().getDeletionTimestamp() != null;
-    }
+  /** Whether a disk of the VMI may be one of another VMI, too. */
+  static boolean shares(GenericKubernetesResource vmi, String claim) {
+    List<Map<String, Object>> disks = vmi.get("spec", "domain", "devices", "disks");
+    List<String> shareable =
+        (disks == null ? List.<Map<String, Object>>of() : disks)
+            .stream()
+                .filter(disk -> Boolean.TRUE.equals(disk.get("shareable")))
+                .map(disk -> String.valueOf(disk.get("name")))
+                .toList();
+    return volumes(vmi).stream()
+        .filter(volume -> claim(volume).filter(claim::equals).isPresent())
+        .allMatch(volume -> shareable.contains(String.valueOf(volume.get("name"))));
+  }
 
-    /** The uid of the VM that a VMI belongs to; empty for one that a user made by hand. */
-    static Optional<String> ownerVm(GenericKubernetesResource vmi) {
-        return vmi.getMetadata().getOwnerReferences().stream()
-                .filter(o -> o.getKind().equals("VirtualMachine"))
-                .map(OwnerReference::getUid)
-                .findFirst();
-    }
+  static List<Map<String, Object>> tolerations(GenericKubernetesResource vmi) {
+    List<Map<String, Object>> tolerations = vmi.get("spec", "tolerations");
+    return tolerations == null ? List.of() : tolerations;
+  }
 
-    /** Names of the PersistentVolumeClaims that the disks of a VMI use, in order. */
-    static List<String> pvcs(GenericKubernetesResource vmi) {
-        return volumes(vmi).stream().flatMap(v -> claim(v).stream()).distinct().toList();
-    }
+  static Map<String, String> nodeSelector(GenericKubernetesResource vmi) {
+    Map<String, String> selector = vmi.get("spec", "nodeSelector");
+    return selector == null ? Map.of() : selector;
+  }
 
-    /** Whether a disk of the VMI may be one of another VMI, too. */
-    static boolean shares(GenericKubernetesResource vmi, String claim) {
-        List<Map<String, Object>> disks = vmi.get("spec", "domain", "devices", "disks");
-        List<String> shareable =
-                (disks == null ? List.<Map<String, Object>>of() : disks)
-                        .stream()
-                                .filter(disk -> Boolean.TRUE.equals(disk.get("shareable")))
-                                .map(disk -> String.valueOf(disk.get("name")))
-                                .toList();
-        return volumes(vmi).stream()
-                .filter(volume -> claim(volume).filter(claim::equals).isPresent())
-                .allMatch(volume -> shareable.contains(String.valueOf(volume.get("name"))));
-    }
+  private static List<Map<String, Object>> volumes(GenericKubernetesResource vmi) {
+    List<Map<String, Object>> volumes = vmi.get("spec", "volumes");
+    return volumes == null ? List.of() : volumes;
+  }
 
-    static List<Map<String, Object>> tolerations(GenericKubernetesResource vmi) {
-        List<Map<String, Object>> tolerations = vmi.get("spec", "tolerations");
-        return tolerations == null ? List.of() : tolerations;
-    }
+  private static Optional<String> claim(Map<String, Object> volume) {
+    return Stream.of(
+            name(volume.get("persistentVolumeClaim"), "claimName"),
+            name(volume.get("dataVolume"), "name"))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
 
-    static Map<String, String> nodeSelector(GenericKubernetesResource vmi) {
-        Map<String, String> selector = vmi.get("spec", "nodeSelector");
-        return selector == null ? Map.of() : selector;
-    }
+  private static Optional<String> name(@Nullable Object source, String key) {
+    return source instanceof Map<?, ?> map && map.get(key) instanceof String name
+        ? Optional.of(name)
+        : Optional.empty();
+  }
 
-    private static List<Map<String, Object>> volumes(GenericKubernetesResource vmi) {
-        List<Map<String, Object>> volumes = vmi.get("spec", "volumes");
-        return volumes == null ? List.of() : volumes;
-    }
-
-    private static Optional<String> claim(Map<String, Object> volume) {
-        return Stream.of(
-                        name(volume.get("persistentVolumeClaim"), "claimName"),
-                        name(volume.get("dataVolume"), "name"))
-                .flatMap(Optional::stream)
-                .findFirst();
-    }
-
-    private static Optional<String> name(@Nullable Object source, String key) {
-        return source instanceof Map<?, ?> map && map.get(key) instanceof String name
-                ? Optional.of(name)
-                : Optional.empty();
-    }
-
-    private static ResourceDefinitionContext kind(String kind, String plural) {
-        return new ResourceDefinitionContext.Builder()
-                .withGroup("kubevirt.io")
-                .withVersion("v1")
-                .withKind(kind)
-                .withPlural(plural)
-                .withNamespaced(true)
-                .build();
-    }
+  private static ResourceDefinitionContext kind(String kind, String plural) {
+    return new ResourceDefinitionContext.Builder()
+        .withGroup("kubevirt.io")
+        .withVersion("v1")
+        .withKind(kind)
+        .withPlural(plural)
+        .withNamespaced(true)
+        .build();
+  }
 }

@@ -13,43 +13,41 @@ import java.util.stream.Stream;
  */
 final class LauncherResources {
 
-    private static final long MIB = 1L << 20;
+  private static final long MIB = 1L << 20;
 
-    static Map<String, ?> of(GenericKubernetesResource vmi) {
-        Map<String, Object> requests = stated(vmi, "requests");
-        Map<String, Object> limits = stated(vmi, "limits");
-        long vcpus =
-                Stream.of("sockets", "cores", "threads")
-                        .map(part -> vmi.<Object>get("spec", "domain", "cpu", part))
-                        .mapToLong(count -> count instanceof Number n ? n.longValue() : 1)
-                        .reduce(1, (one, other) -> one * Math.max(1, other));
-        Optional<Long> limit =
-                Optional.ofNullable(limits.get("memory")).map(LauncherResources::bytes);
-        Optional.ofNullable(requests.get("memory"))
-                .or(() -> Optional.ofNullable(limits.get("memory")))
-                .or(() -> Optional.ofNullable(vmi.get("spec", "domain", "memory", "guest")))
-                .map(LauncherResources::bytes)
-                .ifPresent(
-                        memory -> {
-                            long overhead = (280 + 8 * vcpus) * MIB + memory / 512;
-                            requests.put("memory", Long.toString(memory + overhead));
-                            limit.ifPresent(
-                                    max -> limits.put("memory", Long.toString(max + overhead)));
-                        });
-        requests.putIfAbsent("cpu", limits.getOrDefault("cpu", 100 * vcpus + "m"));
-        return limits.isEmpty()
-                ? Map.of("requests", requests)
-                : Map.of("requests", requests, "limits", limits);
-    }
+  static Map<String, ?> of(GenericKubernetesResource vmi) {
+    Map<String, Object> requests = stated(vmi, "requests");
+    Map<String, Object> limits = stated(vmi, "limits");
+    long vcpus =
+        Stream.of("sockets", "cores", "threads")
+            .map(part -> vmi.<Object>get("spec", "domain", "cpu", part))
+            .mapToLong(count -> count instanceof Number n ? n.longValue() : 1)
+            .reduce(1, (one, other) -> one * Math.max(1, other));
+    Optional<Long> limit = Optional.ofNullable(limits.get("memory")).map(LauncherResources::bytes);
+    Optional.ofNullable(requests.get("memory"))
+        .or(() -> Optional.ofNullable(limits.get("memory")))
+        .or(() -> Optional.ofNullable(vmi.get("spec", "domain", "memory", "guest")))
+        .map(LauncherResources::bytes)
+        .ifPresent(
+            memory -> {
+              long overhead = (280 + 8 * vcpus) * MIB + memory / 512;
+              requests.put("memory", Long.toString(memory + overhead));
+              limit.ifPresent(max -> limits.put("memory", Long.toString(max + overhead)));
+            });
+    requests.putIfAbsent("cpu", limits.getOrDefault("cpu", 100 * vcpus + "m"));
+    return limits.isEmpty()
+        ? Map.of("requests", requests)
+        : Map.of("requests", requests, "limits", limits);
+  }
 
-    private static Map<String, Object> stated(GenericKubernetesResource vmi, String field) {
-        Map<String, Object> stated = vmi.get("spec", "domain", "resources", field);
-        return stated == null ? new HashMap<>() : new HashMap<>(stated);
-    }
+  private static Map<String, Object> stated(GenericKubernetesResource vmi, String field) {
+    Map<String, Object> stated = vmi.get("spec", "domain", "resources", field);
+    return stated == null ? new HashMap<>() : new HashMap<>(stated);
+  }
 
-    private static long bytes(Object quantity) {
-        return Quantity.getAmountInBytes(Quantity.parse(quantity.toString())).longValue();
-    }
+  private static long bytes(Object quantity) {
+    return Quantity.getAmountInBytes(Quantity.parse(quantity.toString())).longValue();
+  }
 
-    private LauncherResources() {}
+  private LauncherResources() {}
 }

@@ -7,19 +7,19 @@ package io.siterecovery.sandbox.players;
 @FunctionalInterface
 public interface LinstorCallListener {
 
-    /** The progress of a call. */
-    enum Stage {
-        ASKED,
-        /** Writes of all replicas are suspended. Snapshots only. */
-        SUSPENDED,
-        /** The call has been executed, but its response has not been sent yet. */
-        DONE
-    }
+  /** The progress of a call. */
+  enum Stage {
+    ASKED,
+    /** Writes of all replicas are suspended. Snapshots only. */
+    SUSPENDED,
+    /** The call has been executed, but its response has not been sent yet. */
+    DONE
+  }
 
-    /**
-     * Called at a stage of a call.
-     *
-     * @param call as in {@code DELETE resource-definitions/disk-1}
-     */
-    void onCall(Stage stage, String call);
+  /**
+   * Called at a stage of a call.
+   *
+   * @param call as in {@code DELETE resource-definitions/disk-1}
+   */
+  void onCall(Stage stage, String call);
 }

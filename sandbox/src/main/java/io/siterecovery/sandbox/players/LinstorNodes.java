@@ -20,205 +20,202 @@ import java.util.stream.IntStream;
  */
 public final class LinstorNodes implements DrbdHosts.DisklessAccess {
 
-    private static final int API_ERROR = 10;
-    private static final int USAGE_ERROR = 2;
-    private static final int FIRST_PORT = 7000;
+  private static final int API_ERROR = 10;
+  private static final int USAGE_ERROR = 2;
+  private static final int FIRST_PORT = 7000;
 
-    private final DrbdKernels kernels;
-    private final Set<String> destroyed = new HashSet<>();
-    private final Map<String, Map<String, String>> origins = new ConcurrentHashMap<>();
+  private final DrbdKernels kernels;
+  private final Set<String> destroyed = new HashSet<>();
+  private final Map<String, Map<String, String>> origins = new ConcurrentHashMap<>();
 
-    LinstorNodes(DrbdKernels kernels) {
-        this.kernels = kernels;
+  LinstorNodes(DrbdKernels kernels) {
+    this.kernels = kernels;
+  }
+
+  /** Destroys the disks of hosts that are off. When such a host starts, it has no resources. */
+  public void destroy(Collection<String> nodes) {
+    synchronized (kernels) {
+      destroyed.addAll(nodes);
+      kernels.resources.values().stream()
+          .flatMap(resource -> resource.replicas.stream())
+          .filter(replica -> nodes.contains(replica.node))
+          .forEach(replica -> replica.destroyed = true);
     }
+  }
 
-    /** Destroys the disks of hosts that are off. When such a host starts, it has no resources. */
-    public void destroy(Collection<String> nodes) {
-        synchronized (kernels) {
-            destroyed.addAll(nodes);
-            kernels.resources.values().stream()
-                    .flatMap(resource -> resource.replicas.stream())
-                    .filter(replica -> nodes.contains(replica.node))
-                    .forEach(replica -> replica.destroyed = true);
-        }
-    }
+  /** Records the PVC for which a volume is created, as LINSTOR's CSI driver does once. */
+  public void createdFor(String resource, String namespace, String claim) {
+    origins.put(
+        resource,
+        Map.of(
+            "Aux/csi.storage.k8s.io/pvc/namespace",
+            namespace,
+            "Aux/csi.storage.k8s.io/pvc/name",
+            claim));
+  }
 
-    /** Records the PVC for which a volume is created, as LINSTOR's CSI driver does once. */
-    public void createdFor(String resource, String namespace, String claim) {
-        origins.put(
-                resource,
-                Map.of(
-                        "Aux/csi.storage.k8s.io/pvc/namespace",
-                        namespace,
-                        "Aux/csi.storage.k8s.io/pvc/name",
-                        claim));
-    }
+  /** The properties that the CSI driver gave a resource definition. */
+  Map<String, String> origin(String resource) {
+    return origins.getOrDefault(resource, Map.of());
+  }
 
-    /** The properties that the CSI driver gave a resource definition. */
-    Map<String, String> origin(String resource) {
-        return origins.getOrDefault(resource, Map.of());
+  /** Whether the controller is connected to the node's satellite. */
+  boolean isOnline(String node) {
+    synchronized (kernels) {
+      return !destroyed.contains(node)
+          && kernels.nodes.find(node).filter(host -> host.powered).isPresent();
     }
+  }
 
-    /** Whether the controller is connected to the node's satellite. */
-    boolean isOnline(String node) {
-        synchronized (kernels) {
-            return !destroyed.contains(node)
-                    && kernels.nodes.find(node).filter(host -> host.powered).isPresent();
-        }
+  @Override
+  public boolean isPossibleOn(String node) {
+    synchronized (kernels) {
+      return isOnline(node) && kernels.nodes.get(node).runsDrbd();
     }
+  }
 
-    @Override
-    public boolean isPossibleOn(String node) {
-        synchronized (kernels) {
-            return isOnline(node) && kernels.nodes.get(node).runsDrbd();
-        }
+  @Override
+  public void grant(String node, String name) {
+    synchronized (kernels) {
+      ReplicatedResource resource = kernels.resources.get(name);
+      if (resource == null || isOn(resource, node) || !isPossibleOn(node)) {
+        return;
+      }
+      kernels.accountWrites();
+      Replica added = add(resource, node, false);
+      added.client = true;
+      added.temporary = true;
+      resource.bringUp(added);
     }
+    kernels.changed(name);
+  }
 
-    @Override
-    public void grant(String node, String name) {
-        synchronized (kernels) {
-            ReplicatedResource resource = kernels.resources.get(name);
-            if (resource == null || isOn(resource, node) || !isPossibleOn(node)) {
-                return;
-            }
-            kernels.accountWrites();
-            Replica added = add(resource, node, false);
-            added.client = true;
-            added.temporary = true;
-            resource.bringUp(added);
-        }
-        kernels.changed(name);
+  @Override
+  public void revoke(String node, String name) {
+    synchronized (kernels) {
+      Replica replica = kernels.on(node, name).orElse(null);
+      if (replica == null || !replica.temporary || replica.open()) {
+        return;
+      }
+      kernels.accountWrites();
+      if (replica.up) {
+        replica.resource.goDown(replica);
+      }
+      remove(replica);
     }
+    kernels.changed(name);
+  }
 
-    @Override
-    public void revoke(String node, String name) {
-        synchronized (kernels) {
-            Replica replica = kernels.on(node, name).orElse(null);
-            if (replica == null || !replica.temporary || replica.open()) {
-                return;
-            }
-            kernels.accountWrites();
-            if (replica.up) {
-                replica.resource.goDown(replica);
-            }
-            remove(replica);
-        }
-        kernels.changed(name);
+  Output run(List<String> arguments) {
+    String command = String.join(" ", arguments);
+    Optional<String> refusal;
+    List<String> resources;
+    synchronized (kernels) {
+      kernels.accountWrites();
+      if (command.matches("node lost \\S+")) {
+        refusal = forget(arguments.get(2));
+      } else if (command.matches("resource create \\S+ \\S+( --storage-pool \\S+)?")) {
+        refusal = create(arguments.get(2), arguments.get(3));
+      } else {
+        return new Output(
+            USAGE_ERROR,
+            List.of(),
+            List.of(
+                "the sandbox knows: linstor node lost NODE, linstor resource create NODE RESOURCE [--storage-pool POOL]"));
+      }
+      resources = List.copyOf(kernels.resources.keySet());
     }
+    resources.forEach(kernels::changed);
+    return refusal
+        .map(why -> new Output(API_ERROR, List.of(), List.of("ERROR: " + why)))
+        .orElse(new Output(0, List.of("SUCCESS: " + command), List.of()));
+  }
 
-    Output run(List<String> arguments) {
-        String command = String.join(" ", arguments);
-        Optional<String> refusal;
-        List<String> resources;
-        synchronized (kernels) {
-            kernels.accountWrites();
-            if (command.matches("node lost \\S+")) {
-                refusal = forget(arguments.get(2));
-            } else if (command.matches("resource create \\S+ \\S+( --storage-pool \\S+)?")) {
-                refusal = create(arguments.get(2), arguments.get(3));
-            } else {
-                return new Output(
-                        USAGE_ERROR,
-                        List.of(),
-                        List.of(
-                                "the sandbox knows: linstor node lost NODE, linstor resource create NODE RESOURCE [--storage-pool POOL]"));
-            }
-            resources = List.copyOf(kernels.resources.keySet());
-        }
-        resources.forEach(kernels::changed);
-        return refusal.map(why -> new Output(API_ERROR, List.of(), List.of("ERROR: " + why)))
-                .orElse(new Output(0, List.of("SUCCESS: " + command), List.of()));
+  private Optional<String> forget(String node) {
+    if (kernels.nodes.find(node).isEmpty()) {
+      return Optional.of("Node '%s' not found.".formatted(node));
     }
+    if (isOnline(node)) {
+      return Optional.of(
+          "Node '%s' still connected, please use the 'DelNode' api.".formatted(node));
+    }
+    List<Replica> lost =
+        kernels.resources.values().stream()
+            .flatMap(resource -> resource.replicas.stream())
+            .filter(replica -> replica.node.equals(node))
+            .toList();
+    lost.forEach(LinstorNodes::remove);
+    destroyed.remove(node);
+    return Optional.empty();
+  }
 
-    private Optional<String> forget(String node) {
-        if (kernels.nodes.find(node).isEmpty()) {
-            return Optional.of("Node '%s' not found.".formatted(node));
-        }
-        if (isOnline(node)) {
-            return Optional.of(
-                    "Node '%s' still connected, please use the 'DelNode' api.".formatted(node));
-        }
-        List<Replica> lost =
-                kernels.resources.values().stream()
-                        .flatMap(resource -> resource.replicas.stream())
-                        .filter(replica -> replica.node.equals(node))
-                        .toList();
-        lost.forEach(LinstorNodes::remove);
-        destroyed.remove(node);
-        return Optional.empty();
-    }
+  private static void remove(Replica replica) {
+    ReplicatedResource resource = replica.resource;
+    resource.replicas.remove(replica);
+    resource.replicas.forEach(peer -> peer.links.removeIf(link -> link.peer.equals(replica)));
+    resource.running().forEach(peer -> peer.setQuorum(QuorumCount.holds(peer)));
+    resource.event();
+  }
 
-    private static void remove(Replica replica) {
-        ReplicatedResource resource = replica.resource;
-        resource.replicas.remove(replica);
-        resource.replicas.forEach(peer -> peer.links.removeIf(link -> link.peer.equals(replica)));
-        resource.running().forEach(peer -> peer.setQuorum(QuorumCount.holds(peer)));
-        resource.event();
+  private Optional<String> create(String node, String name) {
+    ReplicatedResource resource = kernels.resources.get(name);
+    if (resource == null) {
+      return Optional.of("Resource definition '%s' not found.".formatted(name));
     }
+    if (!isPossibleOn(node)) {
+      return Optional.of("Node '%s' is unknown or not connected.".formatted(node));
+    }
+    if (isOn(resource, node)) {
+      return Optional.of("A resource '%s' on node '%s' already exists.".formatted(name, node));
+    }
+    Optional<Replica> source = resource.running().filter(Replica::upToDate).findFirst();
+    if (source.isEmpty()) {
+      return Optional.of("Resource '%s' has no UpToDate replica.".formatted(name));
+    }
+    Replica added = add(resource, node, true);
+    added.generations = new ArrayList<>(List.of(source.get().generations.getFirst()));
+    added.inconsistentOnDisk = true;
+    added.links.stream()
+        .filter(link -> link.peer.diskful)
+        .flatMap(link -> link.back().devices.stream())
+        .forEach(device -> device.outOfSyncKib = device.volume.sizeKib());
+    resource.bringUp(added);
+    addTieBreaker(resource, kernels.nodes.get(node).site);
+    return Optional.empty();
+  }
 
-    private Optional<String> create(String node, String name) {
-        ReplicatedResource resource = kernels.resources.get(name);
-        if (resource == null) {
-            return Optional.of("Resource definition '%s' not found.".formatted(name));
-        }
-        if (!isPossibleOn(node)) {
-            return Optional.of("Node '%s' is unknown or not connected.".formatted(node));
-        }
-        if (isOn(resource, node)) {
-            return Optional.of(
-                    "A resource '%s' on node '%s' already exists.".formatted(name, node));
-        }
-        Optional<Replica> source = resource.running().filter(Replica::upToDate).findFirst();
-        if (source.isEmpty()) {
-            return Optional.of("Resource '%s' has no UpToDate replica.".formatted(name));
-        }
-        Replica added = add(resource, node, true);
-        added.generations = new ArrayList<>(List.of(source.get().generations.getFirst()));
-        added.inconsistentOnDisk = true;
-        added.links.stream()
-                .filter(link -> link.peer.diskful)
-                .flatMap(link -> link.back().devices.stream())
-                .forEach(device -> device.outOfSyncKib = device.volume.sizeKib());
-        resource.bringUp(added);
-        addTieBreaker(resource, kernels.nodes.get(node).site);
-        return Optional.empty();
-    }
+  /** As LINSTOR does for an even number of disks. */
+  private void addTieBreaker(ReplicatedResource resource, String site) {
+    boolean needed =
+        resource.options.quorum() != Quorum.OFF
+            && resource.replicas.size() % 2 == 0
+            && resource.replicas.stream().allMatch(replica -> replica.diskful);
+    kernels.nodes.names().stream()
+        .filter(node -> needed && !isOn(resource, node))
+        .filter(node -> kernels.nodes.get(node).site.equals(site) && isPossibleOn(node))
+        .findFirst()
+        .ifPresent(node -> resource.bringUp(add(resource, node, false)));
+  }
 
-    /** As LINSTOR does for an even number of disks. */
-    private void addTieBreaker(ReplicatedResource resource, String site) {
-        boolean needed =
-                resource.options.quorum() != Quorum.OFF
-                        && resource.replicas.size() % 2 == 0
-                        && resource.replicas.stream().allMatch(replica -> replica.diskful);
-        kernels.nodes.names().stream()
-                .filter(node -> needed && !isOn(resource, node))
-                .filter(node -> kernels.nodes.get(node).site.equals(site) && isPossibleOn(node))
-                .findFirst()
-                .ifPresent(node -> resource.bringUp(add(resource, node, false)));
+  private Replica add(ReplicatedResource resource, String node, boolean diskful) {
+    int id =
+        IntStream.iterate(0, n -> n + 1)
+            .filter(n -> resource.replicas.stream().noneMatch(replica -> replica.nodeId == n))
+            .findFirst()
+            .orElseThrow();
+    int port = FIRST_PORT + List.copyOf(kernels.resources.keySet()).indexOf(resource.name);
+    Replica added = new Replica(resource, node, id, kernels.nodes.get(node).address, diskful);
+    for (Replica peer : resource.replicas) {
+      PeerLink toAdded = new PeerLink(peer, added, port);
+      toAdded.lost("Connecting");
+      peer.links.add(toAdded);
+      added.links.add(new PeerLink(added, peer, port));
     }
+    resource.replicas.add(added);
+    return added;
+  }
 
-    private Replica add(ReplicatedResource resource, String node, boolean diskful) {
-        int id =
-                IntStream.iterate(0, n -> n + 1)
-                        .filter(
-                                n ->
-                                        resource.replicas.stream()
-                                                .noneMatch(replica -> replica.nodeId == n))
-                        .findFirst()
-                        .orElseThrow();
-        int port = FIRST_PORT + List.copyOf(kernels.resources.keySet()).indexOf(resource.name);
-        Replica added = new Replica(resource, node, id, kernels.nodes.get(node).address, diskful);
-        for (Replica peer : resource.replicas) {
-            PeerLink toAdded = new PeerLink(peer, added, port);
-            toAdded.lost("Connecting");
-            peer.links.add(toAdded);
-            added.links.add(new PeerLink(added, peer, port));
-        }
-        resource.replicas.add(added);
-        return added;
-    }
-
-    private static boolean isOn(ReplicatedResource resource, String node) {
-        return resource.replicas.stream().anyMatch(replica -> replica.node.equals(node));
-    }
+  private static boolean isOn(ReplicatedResource resource, String node) {
+    return resource.replicas.stream().anyMatch(replica -> replica.node.equals(node));
+  }
 }

@@ -28,458 +28,443 @@ import java.util.function.Predicate;
  */
 public final class LinstorRest implements ProxiedService {
 
-    /** The fault of the next snapshot. */
-    public enum InjectedFault {
-        NONE,
-        /** The storage of a node refuses the snapshot. */
-        REFUSED_BY_A_NODE,
-        /** The controller dies after it has suspended all writes. */
-        DIES_HALFWAY,
-        /** The same, and the connection stays open for a minute. */
-        HANGS_HALFWAY,
-        /** The snapshot is taken, but the response is lost. */
-        ANSWER_LOST
+  /** The fault of the next snapshot. */
+  public enum InjectedFault {
+    NONE,
+    /** The storage of a node refuses the snapshot. */
+    REFUSED_BY_A_NODE,
+    /** The controller dies after it has suspended all writes. */
+    DIES_HALFWAY,
+    /** The same, and the connection stays open for a minute. */
+    HANGS_HALFWAY,
+    /** The snapshot is taken, but the response is lost. */
+    ANSWER_LOST
+  }
+
+  private static final long ERROR = 0xC000_0000_0000_0000L;
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+  private static final String POOL = "fast";
+  private static final Duration A_MINUTE = Duration.ofMinutes(1);
+  private static final long FREE_KIB = 1L << 30;
+
+  /** The API server's response when the controller is unreachable. */
+  private static final Response LOST =
+      new Response(
+          504,
+          JSON.objectNode()
+              .put("kind", "Status")
+              .put("reason", "Timeout")
+              .put("message", "the server was unable to return a response"));
+
+  private record Snapshot(
+      String name, String resource, List<String> nodes, boolean successful, List<Long> kib) {}
+
+  private final DrbdWorld drbd;
+  private final Duration pause;
+  private final Map<String, Snapshot> snapshots = new TreeMap<>();
+  private final Map<String, Map<String, String>> properties = new TreeMap<>();
+
+  /** Resource definitions that were created here, with the sizes of their volumes. */
+  private final Map<String, List<Long>> definitions = new TreeMap<>();
+
+  private final AtomicReference<InjectedFault> fault = new AtomicReference<>(InjectedFault.NONE);
+  private final WritePauses pauses = new WritePauses();
+  private volatile LinstorCallListener callListener = (_, _) -> {};
+  private volatile Predicate<String> hanging = _ -> false;
+  private volatile boolean dead;
+
+  /**
+   * Begins without snapshots.
+   *
+   * @param pause how long a snapshot takes, and writes wait
+   */
+  public LinstorRest(DrbdWorld drbd, Duration pause) {
+    this.drbd = drbd;
+    this.pause = pause;
+  }
+
+  public void fault(InjectedFault next) {
+    fault.set(next);
+  }
+
+  /** Sets the listener for all further calls. */
+  public void setListener(LinstorCallListener next) {
+    callListener = next;
+  }
+
+  /**
+   * Matching calls are never executed, and get no response for a minute.
+   *
+   * @param calls as a {@link LinstorCallListener} sees them
+   */
+  public void hang(Predicate<String> calls) {
+    hanging = calls;
+  }
+
+  /** Stops the controller abruptly. Calls in progress get no response. */
+  public void die() {
+    dead = true;
+  }
+
+  public void revive() {
+    dead = false;
+  }
+
+  /** Of production's disks and of copies. */
+  public WritePauses pauses() {
+    return pauses;
+  }
+
+  /** Names of all snapshots and of all definitions that were made here. */
+  public synchronized List<String> leftovers() {
+    List<String> all = new ArrayList<>(snapshots.keySet());
+    all.addAll(definitions.keySet());
+    properties.forEach(
+        (resource, props) -> props.keySet().forEach(key -> all.add(resource + " " + key)));
+    return all;
+  }
+
+  /** Copies that LINSTOR's hourly balancing would give the second replica of DfltRscGrp. */
+  public synchronized List<String> dueForBalancing() {
+    return definitions.keySet().stream()
+        .filter(
+            copy -> !described(copy).at("/props/BalanceResourcesEnabled").asText().equals("false"))
+        .toList();
+  }
+
+  /** Resources whose writes are suspended on a node. */
+  public List<String> suspended() {
+    return drbd.resources().suspendedByUser();
+  }
+
+  @Override
+  public Response respond(Request request) {
+    List<String> path = request.path().subList(1, request.path().size());
+    String call = request.method() + " " + String.join("/", path);
+    callListener.onCall(Stage.ASKED, call);
+    if (hanging.test(call)) {
+      LockSupport.parkNanos(A_MINUTE.toNanos());
+      return LOST;
     }
-
-    private static final long ERROR = 0xC000_0000_0000_0000L;
-    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final String POOL = "fast";
-    private static final Duration A_MINUTE = Duration.ofMinutes(1);
-    private static final long FREE_KIB = 1L << 30;
-
-    /** The API server's response when the controller is unreachable. */
-    private static final Response LOST =
-            new Response(
-                    504,
-                    JSON.objectNode()
-                            .put("kind", "Status")
-                            .put("reason", "Timeout")
-                            .put("message", "the server was unable to return a response"));
-
-    private record Snapshot(
-            String name, String resource, List<String> nodes, boolean successful, List<Long> kib) {}
-
-    private final DrbdWorld drbd;
-    private final Duration pause;
-    private final Map<String, Snapshot> snapshots = new TreeMap<>();
-    private final Map<String, Map<String, String>> properties = new TreeMap<>();
-
-    /** Resource definitions that were created here, with the sizes of their volumes. */
-    private final Map<String, List<Long>> definitions = new TreeMap<>();
-
-    private final AtomicReference<InjectedFault> fault = new AtomicReference<>(InjectedFault.NONE);
-    private final WritePauses pauses = new WritePauses();
-    private volatile LinstorCallListener callListener = (_, _) -> {};
-    private volatile Predicate<String> hanging = _ -> false;
-    private volatile boolean dead;
-
-    /**
-     * Begins without snapshots.
-     *
-     * @param pause how long a snapshot takes, and writes wait
-     */
-    public LinstorRest(DrbdWorld drbd, Duration pause) {
-        this.drbd = drbd;
-        this.pause = pause;
+    if (dead) {
+      return LOST;
     }
+    Response response = carryOut(request, path);
+    callListener.onCall(Stage.DONE, call);
+    return dead ? LOST : response;
+  }
 
-    public void fault(InjectedFault next) {
-        fault.set(next);
+  private Response carryOut(Request request, List<String> path) {
+    return switch (path.getFirst()) {
+      case "nodes" ->
+          request.method().equals("DELETE") && path.getLast().equals("lost")
+              ? command(200, "node", "lost", path.get(1))
+              : new Response(200, nodes());
+      case "view" -> new Response(200, view(path.get(1), request.query()));
+      case "actions" -> takeSnapshots(request.body().path("snapshots"));
+      case "resource-definitions" -> definition(request, path);
+      default -> refused(404, 0, "no such path");
+    };
+  }
+
+  /** Has the effect of the {@code linstor} command that sends this request. */
+  private Response command(int success, String... arguments) {
+    List<String> errors = drbd.linstor().run(List.of(arguments)).stderr();
+    return errors.isEmpty() ? done(success) : refused(500, 998, errors.getFirst());
+  }
+
+  private ArrayNode nodes() {
+    ArrayNode nodes = JSON.arrayNode();
+    for (String node : drbd.nodes()) {
+      nodes
+          .addObject()
+          .put("name", node)
+          .put("connection_status", drbd.linstor().isOnline(node) ? "ONLINE" : "OFFLINE")
+          .putObject("props")
+          .put("Aux/site", drbd.siteOf(node).orElseThrow());
     }
+    return nodes;
+  }
 
-    /** Sets the listener for all further calls. */
-    public void setListener(LinstorCallListener next) {
-        callListener = next;
-    }
-
-    /**
-     * Matching calls are never executed, and get no response for a minute.
-     *
-     * @param calls as a {@link LinstorCallListener} sees them
-     */
-    public void hang(Predicate<String> calls) {
-        hanging = calls;
-    }
-
-    /** Stops the controller abruptly. Calls in progress get no response. */
-    public void die() {
-        dead = true;
-    }
-
-    public void revive() {
-        dead = false;
-    }
-
-    /** Of production's disks and of copies. */
-    public WritePauses pauses() {
-        return pauses;
-    }
-
-    /** Names of all snapshots and of all definitions that were made here. */
-    public synchronized List<String> leftovers() {
-        List<String> all = new ArrayList<>(snapshots.keySet());
-        all.addAll(definitions.keySet());
-        properties.forEach(
-                (resource, props) -> props.keySet().forEach(key -> all.add(resource + " " + key)));
-        return all;
-    }
-
-    /** Copies that LINSTOR's hourly balancing would give the second replica of DfltRscGrp. */
-    public synchronized List<String> dueForBalancing() {
-        return definitions.keySet().stream()
-                .filter(
-                        copy ->
-                                !described(copy)
-                                        .at("/props/BalanceResourcesEnabled")
-                                        .asText()
-                                        .equals("false"))
-                .toList();
-    }
-
-    /** Resources whose writes are suspended on a node. */
-    public List<String> suspended() {
-        return drbd.resources().suspendedByUser();
-    }
-
-    @Override
-    public Response respond(Request request) {
-        List<String> path = request.path().subList(1, request.path().size());
-        String call = request.method() + " " + String.join("/", path);
-        callListener.onCall(Stage.ASKED, call);
-        if (hanging.test(call)) {
-            LockSupport.parkNanos(A_MINUTE.toNanos());
-            return LOST;
-        }
-        if (dead) {
-            return LOST;
-        }
-        Response response = carryOut(request, path);
-        callListener.onCall(Stage.DONE, call);
-        return dead ? LOST : response;
-    }
-
-    private Response carryOut(Request request, List<String> path) {
-        return switch (path.getFirst()) {
-            case "nodes" ->
-                    request.method().equals("DELETE") && path.getLast().equals("lost")
-                            ? command(200, "node", "lost", path.get(1))
-                            : new Response(200, nodes());
-            case "view" -> new Response(200, view(path.get(1), request.query()));
-            case "actions" -> takeSnapshots(request.body().path("snapshots"));
-            case "resource-definitions" -> definition(request, path);
-            default -> refused(404, 0, "no such path");
-        };
-    }
-
-    /** Has the effect of the {@code linstor} command that sends this request. */
-    private Response command(int success, String... arguments) {
-        List<String> errors = drbd.linstor().run(List.of(arguments)).stderr();
-        return errors.isEmpty() ? done(success) : refused(500, 998, errors.getFirst());
-    }
-
-    private ArrayNode nodes() {
-        ArrayNode nodes = JSON.arrayNode();
+  private synchronized ArrayNode view(String what, List<String> resources) {
+    ArrayNode all = JSON.arrayNode();
+    switch (what) {
+      case "resources" ->
+          (resources.isEmpty() ? drbd.resources().names() : resources)
+              .forEach(resource -> addReplicas(all, resource));
+      case "storage-pools" -> {
         for (String node : drbd.nodes()) {
-            nodes.addObject()
-                    .put("name", node)
-                    .put("connection_status", drbd.linstor().isOnline(node) ? "ONLINE" : "OFFLINE")
-                    .putObject("props")
-                    .put("Aux/site", drbd.siteOf(node).orElseThrow());
+          all.addObject()
+              .put("storage_pool_name", POOL)
+              .put("node_name", node)
+              .put("provider_kind", "LVM_THIN")
+              .put("free_capacity", FREE_KIB)
+              .put("supports_snapshots", true);
         }
-        return nodes;
+      }
+      default ->
+          snapshots.values().stream()
+              .filter(s -> resources.contains(s.resource()))
+              .forEach(s -> all.add(json(s)));
     }
+    return all;
+  }
 
-    private synchronized ArrayNode view(String what, List<String> resources) {
-        ArrayNode all = JSON.arrayNode();
-        switch (what) {
-            case "resources" ->
-                    (resources.isEmpty() ? drbd.resources().names() : resources)
-                            .forEach(resource -> addReplicas(all, resource));
-            case "storage-pools" -> {
-                for (String node : drbd.nodes()) {
-                    all.addObject()
-                            .put("storage_pool_name", POOL)
-                            .put("node_name", node)
-                            .put("provider_kind", "LVM_THIN")
-                            .put("free_capacity", FREE_KIB)
-                            .put("supports_snapshots", true);
-                }
-            }
-            default ->
-                    snapshots.values().stream()
-                            .filter(s -> resources.contains(s.resource()))
-                            .forEach(s -> all.add(json(s)));
+  private void addReplicas(ArrayNode all, String resource) {
+    List<Long> sizes = drbd.resources().sizesKib(resource);
+    for (ReplicaState replica : drbd.resources().replicas(resource)) {
+      ObjectNode one = all.addObject().put("name", resource).put("node_name", replica.node());
+      if (!replica.diskful()) {
+        one.putArray("flags").add("DRBD_DISKLESS").add("TIE_BREAKER");
+      }
+      boolean online = drbd.linstor().isOnline(replica.node());
+      ObjectNode layer = one.putObject("layer_object").put("type", "DRBD");
+      ArrayNode devices = layer.putObject("drbd").putArray("drbd_volumes");
+      ArrayNode volumes = one.putArray("volumes");
+      for (int number = 0; number < sizes.size(); number++) {
+        devices.addObject().put("usable_size_kib", sizes.get(number));
+        ObjectNode volume = volumes.addObject().put("volume_number", number);
+        volume.put("storage_pool_name", replica.diskful() ? POOL : "DfltDisklessStorPool");
+        if (online) {
+          volume.putObject("state").put("disk_state", replica.disk());
         }
-        return all;
+      }
+      if (online) {
+        one.putObject("state").put("in_use", replica.open());
+      }
     }
+  }
 
-    private void addReplicas(ArrayNode all, String resource) {
-        List<Long> sizes = drbd.resources().sizesKib(resource);
-        for (ReplicaState replica : drbd.resources().replicas(resource)) {
-            ObjectNode one = all.addObject().put("name", resource).put("node_name", replica.node());
-            if (!replica.diskful()) {
-                one.putArray("flags").add("DRBD_DISKLESS").add("TIE_BREAKER");
-            }
-            boolean online = drbd.linstor().isOnline(replica.node());
-            ObjectNode layer = one.putObject("layer_object").put("type", "DRBD");
-            ArrayNode devices = layer.putObject("drbd").putArray("drbd_volumes");
-            ArrayNode volumes = one.putArray("volumes");
-            for (int number = 0; number < sizes.size(); number++) {
-                devices.addObject().put("usable_size_kib", sizes.get(number));
-                ObjectNode volume = volumes.addObject().put("volume_number", number);
-                volume.put("storage_pool_name", replica.diskful() ? POOL : "DfltDisklessStorPool");
-                if (online) {
-                    volume.putObject("state").put("disk_state", replica.disk());
-                }
-            }
-            if (online) {
-                one.putObject("state").put("in_use", replica.open());
-            }
-        }
+  private static ObjectNode json(Snapshot snapshot) {
+    ObjectNode json = JSON.objectNode().put("name", snapshot.name());
+    json.put("resource_name", snapshot.resource());
+    snapshot.nodes().forEach(json.putArray("nodes")::add);
+    json.putArray("flags").add(snapshot.successful() ? "SUCCESSFUL" : "FAILED_DEPLOYMENT");
+    ArrayNode volumes = json.putArray("volume_definitions");
+    for (int number = 0; number < snapshot.kib().size(); number++) {
+      volumes.addObject().put("volume_number", number).put("size_kib", snapshot.kib().get(number));
     }
+    return json;
+  }
 
-    private static ObjectNode json(Snapshot snapshot) {
-        ObjectNode json = JSON.objectNode().put("name", snapshot.name());
-        json.put("resource_name", snapshot.resource());
-        snapshot.nodes().forEach(json.putArray("nodes")::add);
-        json.putArray("flags").add(snapshot.successful() ? "SUCCESSFUL" : "FAILED_DEPLOYMENT");
-        ArrayNode volumes = json.putArray("volume_definitions");
-        for (int number = 0; number < snapshot.kib().size(); number++) {
-            volumes.addObject()
-                    .put("volume_number", number)
-                    .put("size_kib", snapshot.kib().get(number));
+  private Response takeSnapshots(JsonNode requests) {
+    InjectedFault now = fault.getAndSet(InjectedFault.NONE);
+    List<String> resources = requests.findValuesAsText("resource_name");
+    for (JsonNode request : requests) {
+      String resource = request.path("resource_name").asText();
+      if (drbd.resources().replicas(resource).isEmpty()) {
+        return refused(404, 301, "Resource definition '" + resource + "' not found.");
+      }
+      synchronized (this) {
+        if (snapshots.containsKey(key(resource, request.path("name").asText()))) {
+          return refused(500, 514, "A snapshot definition with the name exists");
         }
-        return json;
+      }
     }
-
-    private Response takeSnapshots(JsonNode requests) {
-        InjectedFault now = fault.getAndSet(InjectedFault.NONE);
-        List<String> resources = requests.findValuesAsText("resource_name");
-        for (JsonNode request : requests) {
-            String resource = request.path("resource_name").asText();
-            if (drbd.resources().replicas(resource).isEmpty()) {
-                return refused(404, 301, "Resource definition '" + resource + "' not found.");
-            }
-            synchronized (this) {
-                if (snapshots.containsKey(key(resource, request.path("name").asText()))) {
-                    return refused(500, 514, "A snapshot definition with the name exists");
-                }
-            }
-        }
-        resources.forEach(resource -> suspend(resource, true));
-        callListener.onCall(Stage.SUSPENDED, "POST actions/snapshot/multi");
-        LockSupport.parkNanos(pause.toNanos());
-        if (now == InjectedFault.HANGS_HALFWAY) {
-            LockSupport.parkNanos(A_MINUTE.toNanos());
-            return LOST;
-        }
-        if (dead || now == InjectedFault.DIES_HALFWAY) {
-            return LOST;
-        }
-        boolean resyncs = false;
-        for (JsonNode request : requests) {
-            for (ReplicaState replica :
-                    drbd.resources().replicas(request.path("resource_name").asText())) {
-                resyncs |=
-                        drbd.linstor().isOnline(replica.node())
-                                && request.path("nodes")
-                                        .valueStream()
-                                        .anyMatch(n -> n.asText().equals(replica.node()))
-                                && !replica.disk().equals("UpToDate");
-            }
-        }
-        boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
-        synchronized (this) {
-            for (JsonNode request : requests) {
-                String resource = request.path("resource_name").asText();
-                String name = request.path("name").asText();
-                List<String> nodes =
-                        request.path("nodes").valueStream().map(JsonNode::asText).toList();
-                drbd.writes().bootDisks.copy(DrbdOperator.contentOf(resource), key(resource, name));
-                snapshots.put(
-                        key(resource, name),
-                        new Snapshot(
-                                name,
-                                resource,
-                                nodes,
-                                !fails,
-                                drbd.resources().sizesKib(resource)));
-            }
-        }
-        (fails ? resources.subList(0, 1) : resources).forEach(resource -> suspend(resource, false));
-        if (resyncs) {
-            return refused(500, 979, "Cannot take snapshot from non-UpToDate DRBD device.");
-        }
-        if (fails) {
-            return refused(500, 998, "Failed to create snapshot of file volume");
-        }
-        return now == InjectedFault.ANSWER_LOST ? LOST : done(201);
+    resources.forEach(resource -> suspend(resource, true));
+    callListener.onCall(Stage.SUSPENDED, "POST actions/snapshot/multi");
+    LockSupport.parkNanos(pause.toNanos());
+    if (now == InjectedFault.HANGS_HALFWAY) {
+      LockSupport.parkNanos(A_MINUTE.toNanos());
+      return LOST;
     }
-
-    private void suspend(String resource, boolean suspended) {
-        if (suspended) {
-            pauses.suspended(resource);
-        }
-        for (ReplicaState replica : drbd.resources().replicas(resource)) {
-            if (drbd.linstor().isOnline(replica.node())) {
-                drbd.admin().suspend(replica.node(), resource, suspended);
-            }
-        }
-        if (!suspended) {
-            pauses.resumed(resource);
-        }
+    if (dead || now == InjectedFault.DIES_HALFWAY) {
+      return LOST;
     }
-
-    private Response definition(Request request, List<String> path) {
-        if (path.size() == 1) {
-            JsonNode requested = request.body().path("resource_definition");
-            String name = requested.path("name").asText();
-            synchronized (this) {
-                definitions.put(name, List.of());
-                override(name, requested.path("props"));
-            }
-            return done(201);
-        }
-        String resource = path.get(1);
-        if (request.method().equals("POST") && path.getLast().equals("resources")) {
-            return command(
-                    201,
-                    "resource",
-                    "create",
-                    request.body().at("/0/resource/node_name").asText(),
-                    resource);
-        }
-        if (path.size() > 2) {
-            return inside(request, resource, path.subList(2, path.size()));
-        }
-        return switch (request.method()) {
-            case "GET" -> exists(resource) ? new Response(200, described(resource)) : unknown();
-            case "PUT" -> {
-                if (!exists(resource)) {
-                    yield unknown();
-                }
-                change(resource, request.body());
-                suspend(resource, false);
-                yield done(200);
-            }
-            default -> delete(resource);
-        };
+    boolean resyncs = false;
+    for (JsonNode request : requests) {
+      for (ReplicaState replica :
+          drbd.resources().replicas(request.path("resource_name").asText())) {
+        resyncs |=
+            drbd.linstor().isOnline(replica.node())
+                && request
+                    .path("nodes")
+                    .valueStream()
+                    .anyMatch(n -> n.asText().equals(replica.node()))
+                && !replica.disk().equals("UpToDate");
+      }
     }
-
-    private synchronized boolean exists(String resource) {
-        return definitions.containsKey(resource) || drbd.resources().exists(resource);
+    boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
+    synchronized (this) {
+      for (JsonNode request : requests) {
+        String resource = request.path("resource_name").asText();
+        String name = request.path("name").asText();
+        List<String> nodes = request.path("nodes").valueStream().map(JsonNode::asText).toList();
+        drbd.writes().bootDisks.copy(DrbdOperator.contentOf(resource), key(resource, name));
+        snapshots.put(
+            key(resource, name),
+            new Snapshot(name, resource, nodes, !fails, drbd.resources().sizesKib(resource)));
+      }
     }
-
-    private synchronized ObjectNode described(String resource) {
-        ObjectNode found = JSON.objectNode().put("name", resource);
-        ObjectNode props = found.putObject("props");
-        drbd.linstor().origin(resource).forEach(props::put);
-        properties.getOrDefault(resource, Map.of()).forEach(props::put);
-        return found;
+    (fails ? resources.subList(0, 1) : resources).forEach(resource -> suspend(resource, false));
+    if (resyncs) {
+      return refused(500, 979, "Cannot take snapshot from non-UpToDate DRBD device.");
     }
-
-    private synchronized void change(String resource, JsonNode request) {
-        override(resource, request.path("override_props"));
-        Map<String, String> known = properties.get(resource);
-        if (known != null) {
-            request.path("delete_props").forEach(key -> known.remove(key.asText()));
-            if (known.isEmpty()) {
-                properties.remove(resource);
-            }
-        }
+    if (fails) {
+      return refused(500, 998, "Failed to create snapshot of file volume");
     }
+    return now == InjectedFault.ANSWER_LOST ? LOST : done(201);
+  }
 
-    private void override(String resource, JsonNode props) {
-        for (var each : props.properties()) {
-            properties
-                    .computeIfAbsent(resource, _ -> new TreeMap<>())
-                    .put(each.getKey(), each.getValue().asText());
-        }
+  private void suspend(String resource, boolean suspended) {
+    if (suspended) {
+      pauses.suspended(resource);
     }
+    for (ReplicaState replica : drbd.resources().replicas(resource)) {
+      if (drbd.linstor().isOnline(replica.node())) {
+        drbd.admin().suspend(replica.node(), resource, suspended);
+      }
+    }
+    if (!suspended) {
+      pauses.resumed(resource);
+    }
+  }
 
-    private synchronized Response delete(String resource) {
+  private Response definition(Request request, List<String> path) {
+    if (path.size() == 1) {
+      JsonNode requested = request.body().path("resource_definition");
+      String name = requested.path("name").asText();
+      synchronized (this) {
+        definitions.put(name, List.of());
+        override(name, requested.path("props"));
+      }
+      return done(201);
+    }
+    String resource = path.get(1);
+    if (request.method().equals("POST") && path.getLast().equals("resources")) {
+      return command(
+          201, "resource", "create", request.body().at("/0/resource/node_name").asText(), resource);
+    }
+    if (path.size() > 2) {
+      return inside(request, resource, path.subList(2, path.size()));
+    }
+    return switch (request.method()) {
+      case "GET" -> exists(resource) ? new Response(200, described(resource)) : unknown();
+      case "PUT" -> {
         if (!exists(resource)) {
-            return absent();
+          yield unknown();
         }
-        if (snapshots.values().stream().anyMatch(s -> s.resource().equals(resource))) {
-            return refused(500, 514, "Cannot delete '" + resource + "' because it has snapshots");
-        }
-        if (drbd.resources().replicas(resource).stream().anyMatch(ReplicaState::open)) {
-            return refused(500, 997, "Resource '" + resource + "' is still in use.");
-        }
-        drbd.resources().delete(resource);
-        definitions.remove(resource);
+        change(resource, request.body());
+        suspend(resource, false);
+        yield done(200);
+      }
+      default -> delete(resource);
+    };
+  }
+
+  private synchronized boolean exists(String resource) {
+    return definitions.containsKey(resource) || drbd.resources().exists(resource);
+  }
+
+  private synchronized ObjectNode described(String resource) {
+    ObjectNode found = JSON.objectNode().put("name", resource);
+    ObjectNode props = found.putObject("props");
+    drbd.linstor().origin(resource).forEach(props::put);
+    properties.getOrDefault(resource, Map.of()).forEach(props::put);
+    return found;
+  }
+
+  private synchronized void change(String resource, JsonNode request) {
+    override(resource, request.path("override_props"));
+    Map<String, String> known = properties.get(resource);
+    if (known != null) {
+      request.path("delete_props").forEach(key -> known.remove(key.asText()));
+      if (known.isEmpty()) {
         properties.remove(resource);
-        return done(200);
+      }
     }
+  }
 
-    private synchronized Response inside(Request request, String resource, List<String> path) {
-        if (path.getFirst().equals("volume-definitions")) {
-            ArrayNode volumes = JSON.arrayNode();
-            definitions.getOrDefault(resource, List.of()).forEach(_ -> volumes.addObject());
-            return new Response(200, volumes);
-        }
-        String key = key(resource, path.get(1));
-        if (path.getFirst().equals("snapshots")) {
-            return snapshots.remove(key) == null ? absent() : done(200);
-        }
-        Snapshot from = snapshots.get(key);
-        String copy = request.body().path("to_resource").asText();
-        if (from == null || !definitions.containsKey(copy)) {
-            return unknown();
-        }
-        if (!from.successful()) {
-            return refused(500, 998, "Unable to use failed snapshot");
-        }
-        if (path.getFirst().equals("snapshot-restore-volume-definition")) {
-            definitions.put(copy, from.kib());
-            return done(200);
-        }
-        if (drbd.resources().exists(copy)) {
-            return refused(500, 502, "Cannot restore to definition which already has resources");
-        }
-        List<String> nodes =
-                request.body().path("nodes").valueStream().map(JsonNode::asText).toList();
-        if (!Set.copyOf(from.nodes()).containsAll(nodes)) {
-            return refused(404, 315, "Snapshot not found on node");
-        }
-        drbd.writes().bootDisks.copy(key, DrbdOperator.contentOf(copy));
-        drbd.resources()
-                .create(
-                        new ResourceDefinition(
-                                copy,
-                                from.kib().stream().map(kib -> kib * 1024).toList(),
-                                nodes,
-                                List.of(),
-                                new Options(Protocol.C, Quorum.OFF)));
-        return done(200);
+  private void override(String resource, JsonNode props) {
+    for (var each : props.properties()) {
+      properties
+          .computeIfAbsent(resource, _ -> new TreeMap<>())
+          .put(each.getKey(), each.getValue().asText());
     }
+  }
 
-    private static String key(String resource, String snapshot) {
-        return resource + "@" + snapshot;
+  private synchronized Response delete(String resource) {
+    if (!exists(resource)) {
+      return absent();
     }
+    if (snapshots.values().stream().anyMatch(s -> s.resource().equals(resource))) {
+      return refused(500, 514, "Cannot delete '" + resource + "' because it has snapshots");
+    }
+    if (drbd.resources().replicas(resource).stream().anyMatch(ReplicaState::open)) {
+      return refused(500, 997, "Resource '" + resource + "' is still in use.");
+    }
+    drbd.resources().delete(resource);
+    definitions.remove(resource);
+    properties.remove(resource);
+    return done(200);
+  }
 
-    private static Response unknown() {
-        return refused(404, 301, "Resource definition not found.");
+  private synchronized Response inside(Request request, String resource, List<String> path) {
+    if (path.getFirst().equals("volume-definitions")) {
+      ArrayNode volumes = JSON.arrayNode();
+      definitions.getOrDefault(resource, List.of()).forEach(_ -> volumes.addObject());
+      return new Response(200, volumes);
     }
+    String key = key(resource, path.get(1));
+    if (path.getFirst().equals("snapshots")) {
+      return snapshots.remove(key) == null ? absent() : done(200);
+    }
+    Snapshot from = snapshots.get(key);
+    String copy = request.body().path("to_resource").asText();
+    if (from == null || !definitions.containsKey(copy)) {
+      return unknown();
+    }
+    if (!from.successful()) {
+      return refused(500, 998, "Unable to use failed snapshot");
+    }
+    if (path.getFirst().equals("snapshot-restore-volume-definition")) {
+      definitions.put(copy, from.kib());
+      return done(200);
+    }
+    if (drbd.resources().exists(copy)) {
+      return refused(500, 502, "Cannot restore to definition which already has resources");
+    }
+    List<String> nodes = request.body().path("nodes").valueStream().map(JsonNode::asText).toList();
+    if (!Set.copyOf(from.nodes()).containsAll(nodes)) {
+      return refused(404, 315, "Snapshot not found on node");
+    }
+    drbd.writes().bootDisks.copy(key, DrbdOperator.contentOf(copy));
+    drbd.resources()
+        .create(
+            new ResourceDefinition(
+                copy,
+                from.kib().stream().map(kib -> kib * 1024).toList(),
+                nodes,
+                List.of(),
+                new Options(Protocol.C, Quorum.OFF)));
+    return done(200);
+  }
 
-    /** The deletion of something that does not exist succeeds with a warning. */
-    private static Response absent() {
-        ArrayNode response = JSON.arrayNode();
-        response.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
-        return new Response(200, response);
-    }
+  private static String key(String resource, String snapshot) {
+    return resource + "@" + snapshot;
+  }
 
-    private static Response done(int code) {
-        ArrayNode response = JSON.arrayNode();
-        response.addObject().put("ret_code", 17_563_649L).put("message", "done");
-        return new Response(code, response);
-    }
+  private static Response unknown() {
+    return refused(404, 301, "Resource definition not found.");
+  }
 
-    /** The errors are listed among messages of success. */
-    private static Response refused(int code, int why, String message) {
-        ArrayNode response = (ArrayNode) done(code).body();
-        response.addObject().put("ret_code", ERROR | why).put("message", message);
-        return new Response(code, response);
-    }
+  /** The deletion of something that does not exist succeeds with a warning. */
+  private static Response absent() {
+    ArrayNode response = JSON.arrayNode();
+    response.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
+    return new Response(200, response);
+  }
+
+  private static Response done(int code) {
+    ArrayNode response = JSON.arrayNode();
+    response.addObject().put("ret_code", 17_563_649L).put("message", "done");
+    return new Response(code, response);
+  }
+
+  /** The errors are listed among messages of success. */
+  private static Response refused(int code, int why, String message) {
+    ArrayNode response = (ArrayNode) done(code).body();
+    response.addObject().put("ret_code", ERROR | why).put("message", message);
+    return new Response(code, response);
+  }
 }

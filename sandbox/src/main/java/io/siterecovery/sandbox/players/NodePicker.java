@@ -13,107 +13,102 @@ import java.util.function.Predicate;
 /** The scheduler: which node may run a VMI. */
 final class NodePicker {
 
-    private final ClusterView view;
-    private final DrbdHosts drbd;
-    private final Set<String> machines;
+  private final ClusterView view;
+  private final DrbdHosts drbd;
+  private final Set<String> machines;
 
-    NodePicker(ClusterView view, DrbdHosts drbd, List<String> machines) {
-        this.view = view;
-        this.drbd = drbd;
-        this.machines = Set.copyOf(machines);
-    }
+  NodePicker(ClusterView view, DrbdHosts drbd, List<String> machines) {
+    this.view = view;
+    this.drbd = drbd;
+    this.machines = Set.copyOf(machines);
+  }
 
-    /**
-     * A node that takes the VMI and has each DRBD resource, with or without a disk. The scheduler
-     * does not know where the replicas are, so among the nodes that the VMI prefers most, a
-     * diskless one comes first, then the least used. A node that needs a new diskless replica comes
-     * last.
-     *
-     * @param local those of the resources that cannot get a diskless replica on demand
-     */
-    Optional<String> pick(
-            GenericKubernetesResource vmi, List<String> resources, List<String> local) {
-        NodeAffinities affinity = NodeAffinities.of(vmi);
-        return view.nodes.all().stream()
-                .filter(n -> machines.contains(name(n)))
-                .filter(NodePicker::isReady)
-                .filter(n -> selected(n, Map.of("kubevirt.io/schedulable", "true")))
-                .filter(n -> selected(n, KubeVirt.nodeSelector(vmi)))
-                .filter(affinity::allows)
-                .filter(n -> tolerated(n, KubeVirt.tolerations(vmi)))
-                .filter(n -> drbd.isPowered(name(n)))
-                .filter(n -> hasAll(name(n), local))
-                .filter(n -> hasAll(name(n), resources) || canAttach(name(n)))
-                .min(
-                        Comparator.comparingInt((Node n) -> -affinity.score(n))
-                                .thenComparing(n -> !hasAll(name(n), resources))
-                                .thenComparing(
-                                        n ->
-                                                resources.stream()
-                                                        .noneMatch(r -> isClient(name(n), r)))
-                                .thenComparingLong(n -> load(name(n)))
-                                .thenComparing(NodePicker::name))
-                .map(NodePicker::name);
-    }
+  /**
+   * A node that takes the VMI and has each DRBD resource, with or without a disk. The scheduler
+   * does not know where the replicas are, so among the nodes that the VMI prefers most, a diskless
+   * one comes first, then the least used. A node that needs a new diskless replica comes last.
+   *
+   * @param local those of the resources that cannot get a diskless replica on demand
+   */
+  Optional<String> pick(GenericKubernetesResource vmi, List<String> resources, List<String> local) {
+    NodeAffinities affinity = NodeAffinities.of(vmi);
+    return view.nodes.all().stream()
+        .filter(n -> machines.contains(name(n)))
+        .filter(NodePicker::isReady)
+        .filter(n -> selected(n, Map.of("kubevirt.io/schedulable", "true")))
+        .filter(n -> selected(n, KubeVirt.nodeSelector(vmi)))
+        .filter(affinity::allows)
+        .filter(n -> tolerated(n, KubeVirt.tolerations(vmi)))
+        .filter(n -> drbd.isPowered(name(n)))
+        .filter(n -> hasAll(name(n), local))
+        .filter(n -> hasAll(name(n), resources) || canAttach(name(n)))
+        .min(
+            Comparator.comparingInt((Node n) -> -affinity.score(n))
+                .thenComparing(n -> !hasAll(name(n), resources))
+                .thenComparing(n -> resources.stream().noneMatch(r -> isClient(name(n), r)))
+                .thenComparingLong(n -> load(name(n)))
+                .thenComparing(NodePicker::name))
+        .map(NodePicker::name);
+  }
 
-    private static String name(Node node) {
-        return node.getMetadata().getName();
-    }
+  private static String name(Node node) {
+    return node.getMetadata().getName();
+  }
 
-    private boolean hasAll(String node, List<String> resources) {
-        return resources.stream().allMatch(r -> drbd.hasDisk(node, r) || isClient(node, r));
-    }
+  private boolean hasAll(String node, List<String> resources) {
+    return resources.stream().allMatch(r -> drbd.hasDisk(node, r) || isClient(node, r));
+  }
 
-    private boolean canAttach(String node) {
-        return drbd.disklessAccess().filter(access -> access.isPossibleOn(node)).isPresent();
-    }
+  private boolean canAttach(String node) {
+    return drbd.disklessAccess().filter(access -> access.isPossibleOn(node)).isPresent();
+  }
 
-    private boolean isClient(String node, String resource) {
-        return drbd.hasClient(node, resource);
-    }
+  private boolean isClient(String node, String resource) {
+    return drbd.hasClient(node, resource);
+  }
 
-    private long load(String node) {
-        return view.launcherPodsOn(node).size();
-    }
+  private long load(String node) {
+    return view.launcherPodsOn(node).size();
+  }
 
-    private static boolean isReady(Node node) {
-        return node.getStatus() != null
-                && node.getStatus().getConditions().stream()
-                        .anyMatch(c -> c.getType().equals("Ready") && c.getStatus().equals("True"));
-    }
+  private static boolean isReady(Node node) {
+    return node.getStatus() != null
+        && node.getStatus().getConditions().stream()
+            .anyMatch(c -> c.getType().equals("Ready") && c.getStatus().equals("True"));
+  }
 
-    private static boolean selected(Node node, Map<String, String> selector) {
-        Map<String, String> labels = node.getMetadata().getLabels();
-        return selector.isEmpty()
-                || (labels != null && labels.entrySet().containsAll(selector.entrySet()));
-    }
+  private static boolean selected(Node node, Map<String, String> selector) {
+    Map<String, String> labels = node.getMetadata().getLabels();
+    return selector.isEmpty()
+        || (labels != null && labels.entrySet().containsAll(selector.entrySet()));
+  }
 
-    private static boolean tolerated(Node node, List<Map<String, Object>> tolerations) {
-        if (node.getSpec() == null) {
-            return true;
-        }
-        if (Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
-            return false;
-        }
-        Predicate<Taint> keepsOut =
-                t -> t.getEffect().equals("NoSchedule") || t.getEffect().equals("NoExecute");
-        return node.getSpec().getTaints().stream()
-                .filter(keepsOut)
-                .allMatch(t -> tolerations.stream().anyMatch(o -> tolerates(o, t)));
+  private static boolean tolerated(Node node, List<Map<String, Object>> tolerations) {
+    if (node.getSpec() == null) {
+      return true;
     }
+    if (Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
+      return false;
+    }
+    Predicate<Taint> keepsOut =
+        t -> t.getEffect().equals("NoSchedule") || t.getEffect().equals("NoExecute");
+    return node.getSpec().getTaints().stream()
+        .filter(keepsOut)
+        .allMatch(t -> tolerations.stream().anyMatch(o -> tolerates(o, t)));
+  }
 
-    private static boolean tolerates(Map<String, Object> toleration, Taint taint) {
-        Object effect = toleration.get("effect");
-        Object key = toleration.get("key");
-        if (effect != null && !effect.equals(taint.getEffect())) {
-            return false;
-        }
-        if ("Exists".equals(toleration.get("operator"))) {
-            return key == null || key.equals(taint.getKey());
-        }
-        Object value = toleration.get("value");
-        return taint.getKey().equals(key)
-                && String.valueOf(value == null ? "" : value)
-                        .equals(taint.getValue() == null ? "" : taint.getValue());
+  private static boolean tolerates(Map<String, Object> toleration, Taint taint) {
+    Object effect = toleration.get("effect");
+    Object key = toleration.get("key");
+    if (effect != null && !effect.equals(taint.getEffect())) {
+      return false;
     }
+    if ("Exists".equals(toleration.get("operator"))) {
+      return key == null || key.equals(taint.getKey());
+    }
+    Object value = toleration.get("value");
+    return taint.getKey().equals(key)
+        && String.valueOf(value == null ? "" : value)
+            .equals(taint.getValue() == null ? "" : taint.getValue());
+  }
 }

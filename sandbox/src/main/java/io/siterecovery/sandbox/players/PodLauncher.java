@@ -13,202 +13,200 @@ import java.util.concurrent.CompletableFuture;
 /** The virt-launcher pods: one per VMI. */
 final class PodLauncher {
 
-    private static final int GRACE_SECONDS = 30;
+  private static final int GRACE_SECONDS = 30;
 
-    private final ClusterApi api;
-    private final ClusterView view;
-    private final DeadHosts hosts;
+  private final ClusterApi api;
+  private final ClusterView view;
+  private final DeadHosts hosts;
 
-    PodLauncher(ClusterApi api, ClusterView view, DeadHosts hosts) {
-        this.api = api;
-        this.view = view;
-        this.hosts = hosts;
+  PodLauncher(ClusterApi api, ClusterView view, DeadHosts hosts) {
+    this.api = api;
+    this.view = view;
+    this.hosts = hosts;
+  }
+
+  /** The pod of this VMI. Pods of earlier VMIs with the same name do not count. */
+  Optional<Pod> podOf(VmKey vm, GenericKubernetesResource vmi) {
+    return view.launcherPods(vm.namespace(), vm.name()).stream()
+        .filter(p -> !KubeVirt.isDeleting(p))
+        .filter(p -> isOf(p, vmi))
+        .findFirst();
+  }
+
+  /** Creates a pod without a node; empty if the API server did not accept it. */
+  Optional<Pod> create(VmKey vm, GenericKubernetesResource vmi)
+      throws IOException, InterruptedException {
+    String pods = "/api/v1/namespaces/%s/pods".formatted(vm.namespace());
+    Response response = ClusterApi.await(api.create(pods, body(vm, vmi)));
+    return response.ok()
+        ? Optional.of(view.pods.wrote(api.read(response, Pod.class)))
+        : Optional.empty();
+  }
+
+  static Optional<String> nodeOf(Pod pod) {
+    return Optional.ofNullable(pod.getSpec().getNodeName());
+  }
+
+  static boolean isRunning(Pod pod) {
+    return pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
+  }
+
+  /** Whether a pod of the VM is on a node whose kubelet is still starting. */
+  boolean awaitsKubelet(VmKey vm) {
+    return view.launcherPods(vm.namespace(), vm.name()).stream()
+        .flatMap(pod -> nodeOf(pod).stream())
+        .anyMatch(hosts::isBooting);
+  }
+
+  CompletableFuture<Boolean> markRunning(Pod pod) {
+    if (isRunning(pod)) {
+      return CompletableFuture.completedFuture(true);
     }
+    List<Map<String, String>> conditions =
+        List.of(
+            Map.of("type", "PodScheduled", "status", "True"),
+            Map.of("type", "Ready", "status", "True"));
+    return api.merge(
+            path(pod) + "/status",
+            Map.of("status", Map.of("phase", "Running", "conditions", conditions)))
+        .thenApply(this::remembered);
+  }
 
-    /** The pod of this VMI. Pods of earlier VMIs with the same name do not count. */
-    Optional<Pod> podOf(VmKey vm, GenericKubernetesResource vmi) {
-        return view.launcherPods(vm.namespace(), vm.name()).stream()
-                .filter(p -> !KubeVirt.isDeleting(p))
-                .filter(p -> isOf(p, vmi))
-                .findFirst();
-    }
+  /** Whether a pod remains on a dead host. KubeVirt waits for it. */
+  boolean isStuck(VmKey vm) {
+    return view.launcherPods(vm.namespace(), vm.name()).stream().anyMatch(hosts::keep);
+  }
 
-    /** Creates a pod without a node; empty if the API server did not accept it. */
-    Optional<Pod> create(VmKey vm, GenericKubernetesResource vmi)
-            throws IOException, InterruptedException {
-        String pods = "/api/v1/namespaces/%s/pods".formatted(vm.namespace());
-        Response response = ClusterApi.await(api.create(pods, body(vm, vmi)));
-        return response.ok()
-                ? Optional.of(view.pods.wrote(api.read(response, Pod.class)))
-                : Optional.empty();
-    }
+  /** Whether this VMI's pod was deleted or evicted. KubeVirt then deletes the VMI. */
+  boolean isDeleting(VmKey vm, GenericKubernetesResource vmi) {
+    return view.launcherPods(vm.namespace(), vm.name()).stream()
+        .anyMatch(pod -> isOf(pod, vmi) && KubeVirt.isDeleting(pod));
+  }
 
-    static Optional<String> nodeOf(Pod pod) {
-        return Optional.ofNullable(pod.getSpec().getNodeName());
-    }
+  /** Whether the guest is ended without a shutdown. */
+  boolean isKilled(VmKey vm) {
+    return view.launcherPods(vm.namespace(), vm.name()).stream()
+        .map(pod -> pod.getMetadata().getDeletionGracePeriodSeconds())
+        .anyMatch(seconds -> seconds != null && seconds <= 1);
+  }
 
-    static boolean isRunning(Pod pod) {
-        return pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
-    }
+  /** Deletes all pods of a VM. Returns false while one remains that can be deleted. */
+  boolean deleteAll(VmKey vm) throws IOException, InterruptedException {
+    return deleteAll(view.launcherPods(vm.namespace(), vm.name()));
+  }
 
-    /** Whether a pod of the VM is on a node whose kubelet is still starting. */
-    boolean awaitsKubelet(VmKey vm) {
-        return view.launcherPods(vm.namespace(), vm.name()).stream()
-                .flatMap(pod -> nodeOf(pod).stream())
-                .anyMatch(hosts::isBooting);
-    }
+  /** Deletes the pods of earlier VMIs with the same name. */
+  boolean deleteOthers(VmKey vm, GenericKubernetesResource vmi)
+      throws IOException, InterruptedException {
+    return deleteAll(
+        view.launcherPods(vm.namespace(), vm.name()).stream().filter(p -> !isOf(p, vmi)).toList());
+  }
 
-    CompletableFuture<Boolean> markRunning(Pod pod) {
-        if (isRunning(pod)) {
-            return CompletableFuture.completedFuture(true);
+  private boolean deleteAll(List<Pod> pods) throws IOException, InterruptedException {
+    var calls = new ArrayList<CompletableFuture<Boolean>>();
+    for (Pod pod : pods) {
+      if (hosts.keep(pod)) {
+        if (!KubeVirt.isDeleting(pod)) {
+          calls.add(
+              api.delete(path(pod), pod.getMetadata().getUid(), GRACE_SECONDS)
+                  .thenApply(a -> a.ok() || a.missing() || a.conflict()));
         }
-        List<Map<String, String>> conditions =
-                List.of(
-                        Map.of("type", "PodScheduled", "status", "True"),
-                        Map.of("type", "Ready", "status", "True"));
-        return api.merge(
-                        path(pod) + "/status",
-                        Map.of("status", Map.of("phase", "Running", "conditions", conditions)))
-                .thenApply(this::remembered);
+        continue;
+      }
+      calls.add(
+          api.delete(path(pod), pod.getMetadata().getUid())
+              .thenApply(
+                  a -> {
+                    boolean gone = a.ok() || a.missing() || a.conflict();
+                    if (gone) {
+                      view.pods.deleted(pod);
+                    }
+                    return gone;
+                  }));
     }
-
-    /** Whether a pod remains on a dead host. KubeVirt waits for it. */
-    boolean isStuck(VmKey vm) {
-        return view.launcherPods(vm.namespace(), vm.name()).stream().anyMatch(hosts::keep);
+    boolean all = true;
+    for (CompletableFuture<Boolean> call : calls) {
+      all &= ClusterApi.await(call);
     }
+    return all;
+  }
 
-    /** Whether this VMI's pod was deleted or evicted. KubeVirt then deletes the VMI. */
-    boolean isDeleting(VmKey vm, GenericKubernetesResource vmi) {
-        return view.launcherPods(vm.namespace(), vm.name()).stream()
-                .anyMatch(pod -> isOf(pod, vmi) && KubeVirt.isDeleting(pod));
+  private boolean remembered(Response response) {
+    if (response.ok()) {
+      view.pods.wrote(api.read(response, Pod.class));
     }
+    return response.ok();
+  }
 
-    /** Whether the guest is ended without a shutdown. */
-    boolean isKilled(VmKey vm) {
-        return view.launcherPods(vm.namespace(), vm.name()).stream()
-                .map(pod -> pod.getMetadata().getDeletionGracePeriodSeconds())
-                .anyMatch(seconds -> seconds != null && seconds <= 1);
+  private static boolean isOf(Pod pod, GenericKubernetesResource vmi) {
+    return pod.getMetadata().getOwnerReferences().stream()
+        .anyMatch(o -> o.getUid().equals(vmi.getMetadata().getUid()));
+  }
+
+  static String path(Pod pod) {
+    return "/api/v1/namespaces/%s/pods/%s"
+        .formatted(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
+  }
+
+  private static Map<String, ?> body(VmKey vm, GenericKubernetesResource vmi) {
+    var volumes = new ArrayList<Map<String, ?>>();
+    for (String claim : KubeVirt.pvcs(vmi)) {
+      volumes.add(Map.of("name", claim, "persistentVolumeClaim", Map.of("claimName", claim)));
     }
-
-    /** Deletes all pods of a VM. Returns false while one remains that can be deleted. */
-    boolean deleteAll(VmKey vm) throws IOException, InterruptedException {
-        return deleteAll(view.launcherPods(vm.namespace(), vm.name()));
-    }
-
-    /** Deletes the pods of earlier VMIs with the same name. */
-    boolean deleteOthers(VmKey vm, GenericKubernetesResource vmi)
-            throws IOException, InterruptedException {
-        return deleteAll(
-                view.launcherPods(vm.namespace(), vm.name()).stream()
-                        .filter(p -> !isOf(p, vmi))
-                        .toList());
-    }
-
-    private boolean deleteAll(List<Pod> pods) throws IOException, InterruptedException {
-        var calls = new ArrayList<CompletableFuture<Boolean>>();
-        for (Pod pod : pods) {
-            if (hosts.keep(pod)) {
-                if (!KubeVirt.isDeleting(pod)) {
-                    calls.add(
-                            api.delete(path(pod), pod.getMetadata().getUid(), GRACE_SECONDS)
-                                    .thenApply(a -> a.ok() || a.missing() || a.conflict()));
-                }
-                continue;
-            }
-            calls.add(
-                    api.delete(path(pod), pod.getMetadata().getUid())
-                            .thenApply(
-                                    a -> {
-                                        boolean gone = a.ok() || a.missing() || a.conflict();
-                                        if (gone) {
-                                            view.pods.deleted(pod);
-                                        }
-                                        return gone;
-                                    }));
-        }
-        boolean all = true;
-        for (CompletableFuture<Boolean> call : calls) {
-            all &= ClusterApi.await(call);
-        }
-        return all;
-    }
-
-    private boolean remembered(Response response) {
-        if (response.ok()) {
-            view.pods.wrote(api.read(response, Pod.class));
-        }
-        return response.ok();
-    }
-
-    private static boolean isOf(Pod pod, GenericKubernetesResource vmi) {
-        return pod.getMetadata().getOwnerReferences().stream()
-                .anyMatch(o -> o.getUid().equals(vmi.getMetadata().getUid()));
-    }
-
-    static String path(Pod pod) {
-        return "/api/v1/namespaces/%s/pods/%s"
-                .formatted(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
-    }
-
-    private static Map<String, ?> body(VmKey vm, GenericKubernetesResource vmi) {
-        var volumes = new ArrayList<Map<String, ?>>();
-        for (String claim : KubeVirt.pvcs(vmi)) {
-            volumes.add(Map.of("name", claim, "persistentVolumeClaim", Map.of("claimName", claim)));
-        }
-        String uid = vmi.getMetadata().getUid();
-        return Map.of(
-                "apiVersion",
-                "v1",
-                "kind",
-                "Pod",
-                "metadata",
+    String uid = vmi.getMetadata().getUid();
+    return Map.of(
+        "apiVersion",
+        "v1",
+        "kind",
+        "Pod",
+        "metadata",
+        Map.of(
+            "generateName",
+            "virt-launcher-%s-".formatted(vm.name()),
+            "namespace",
+            vm.namespace(),
+            "labels",
+            Map.of(
+                KubeVirt.LAUNCHER_LABEL,
+                KubeVirt.LAUNCHER,
+                KubeVirt.VM_LABEL,
+                vm.name(),
+                "vmi.kubevirt.io/id",
+                vm.name(),
+                "kubevirt.io/created-by",
+                uid),
+            "ownerReferences",
+            List.of(owner("VirtualMachineInstance", vm.name(), uid))),
+        "spec",
+        Map.of(
+            "restartPolicy",
+            "Never",
+            "containers",
+            List.of(
                 Map.of(
-                        "generateName",
-                        "virt-launcher-%s-".formatted(vm.name()),
-                        "namespace",
-                        vm.namespace(),
-                        "labels",
-                        Map.of(
-                                KubeVirt.LAUNCHER_LABEL,
-                                KubeVirt.LAUNCHER,
-                                KubeVirt.VM_LABEL,
-                                vm.name(),
-                                "vmi.kubevirt.io/id",
-                                vm.name(),
-                                "kubevirt.io/created-by",
-                                uid),
-                        "ownerReferences",
-                        List.of(owner("VirtualMachineInstance", vm.name(), uid))),
-                "spec",
-                Map.of(
-                        "restartPolicy",
-                        "Never",
-                        "containers",
-                        List.of(
-                                Map.of(
-                                        "name",
-                                        "compute",
-                                        "image",
-                                        "sandbox/virt-launcher",
-                                        "resources",
-                                        LauncherResources.of(vmi))),
-                        "volumes",
-                        volumes));
-    }
+                    "name",
+                    "compute",
+                    "image",
+                    "sandbox/virt-launcher",
+                    "resources",
+                    LauncherResources.of(vmi))),
+            "volumes",
+            volumes));
+  }
 
-    static Map<String, ?> owner(String kind, String name, String uid) {
-        return Map.of(
-                "apiVersion",
-                "kubevirt.io/v1",
-                "kind",
-                kind,
-                "name",
-                name,
-                "uid",
-                uid,
-                "controller",
-                true,
-                "blockOwnerDeletion",
-                true);
-    }
+  static Map<String, ?> owner(String kind, String name, String uid) {
+    return Map.of(
+        "apiVersion",
+        "kubevirt.io/v1",
+        "kind",
+        kind,
+        "name",
+        name,
+        "uid",
+        uid,
+        "controller",
+        true,
+        "blockOwnerDeletion",
+        true);
+  }
 }

@@ -14,64 +14,57 @@ import java.util.Optional;
  */
 record PodScheduler(ClusterApi api, ClusterView view, VmInstances instances) {
 
-    static final String SCHEDULED = "PodScheduled";
+  static final String SCHEDULED = "PodScheduled";
 
-    /** Returns false if the pod is not bound, so that the caller tries again. */
-    boolean bind(VmKey vm, GenericKubernetesResource vmi, Pod pod, String node)
-            throws IOException, InterruptedException {
-        Map<String, ?> binding =
-                Map.of(
-                        "apiVersion",
-                        "v1",
-                        "kind",
-                        "Binding",
-                        "metadata",
-                        Map.of(
-                                "name",
-                                pod.getMetadata().getName(),
-                                "uid",
-                                pod.getMetadata().getUid()),
-                        "target",
-                        Map.of("kind", "Node", "name", node));
-        Response response =
-                ClusterApi.await(api.create(PodLauncher.path(pod) + "/binding", binding));
-        if (response.refused()) {
-            String message = "running Bind plugin \"DefaultBinder\": " + response.message();
-            report(vm, vmi, pod, "SchedulerError", message);
-        }
-        return response.ok()
-                && (unscheduled(vmi).isEmpty()
-                        || ClusterApi.await(
-                                instances.setStatus(vm, vmi, Map.of("conditions", List.of()))));
+  /** Returns false if the pod is not bound, so that the caller tries again. */
+  boolean bind(VmKey vm, GenericKubernetesResource vmi, Pod pod, String node)
+      throws IOException, InterruptedException {
+    Map<String, ?> binding =
+        Map.of(
+            "apiVersion",
+            "v1",
+            "kind",
+            "Binding",
+            "metadata",
+            Map.of("name", pod.getMetadata().getName(), "uid", pod.getMetadata().getUid()),
+            "target",
+            Map.of("kind", "Node", "name", node));
+    Response response = ClusterApi.await(api.create(PodLauncher.path(pod) + "/binding", binding));
+    if (response.refused()) {
+      String message = "running Bind plugin \"DefaultBinder\": " + response.message();
+      report(vm, vmi, pod, "SchedulerError", message);
     }
+    return response.ok()
+        && (unscheduled(vmi).isEmpty()
+            || ClusterApi.await(instances.setStatus(vm, vmi, Map.of("conditions", List.of()))));
+  }
 
-    /** Writes why the pod has no node, unless that is shown already. */
-    void report(VmKey vm, GenericKubernetesResource vmi, Pod pod, String reason, String message)
-            throws IOException, InterruptedException {
-        Map<String, String> condition =
-                Map.of("type", SCHEDULED, "status", "False", "reason", reason, "message", message);
-        if (unscheduled(vmi).filter(condition::equals).isPresent()) {
-            return;
-        }
-        Map<String, ?> status = Map.of("conditions", List.of(condition));
-        // The version keeps a stale cache from marking a pod that has been bound.
-        Map<String, ?> version = Map.of("resourceVersion", pod.getMetadata().getResourceVersion());
-        Response response =
-                ClusterApi.await(
-                        api.merge(
-                                PodLauncher.path(pod) + "/status",
-                                Map.of("metadata", version, "status", status)));
-        if (response.ok()) {
-            view.pods.wrote(api.read(response, Pod.class));
-            ClusterApi.await(instances.setStatus(vm, vmi, status));
-        }
+  /** Writes why the pod has no node, unless that is shown already. */
+  void report(VmKey vm, GenericKubernetesResource vmi, Pod pod, String reason, String message)
+      throws IOException, InterruptedException {
+    Map<String, String> condition =
+        Map.of("type", SCHEDULED, "status", "False", "reason", reason, "message", message);
+    if (unscheduled(vmi).filter(condition::equals).isPresent()) {
+      return;
     }
+    Map<String, ?> status = Map.of("conditions", List.of(condition));
+    // The version keeps a stale cache from marking a pod that has been bound.
+    Map<String, ?> version = Map.of("resourceVersion", pod.getMetadata().getResourceVersion());
+    Response response =
+        ClusterApi.await(
+            api.merge(
+                PodLauncher.path(pod) + "/status", Map.of("metadata", version, "status", status)));
+    if (response.ok()) {
+      view.pods.wrote(api.read(response, Pod.class));
+      ClusterApi.await(instances.setStatus(vm, vmi, status));
+    }
+  }
 
-    /** The VMI's PodScheduled condition, which exists only while its pod has no node. */
-    static Optional<Map<String, String>> unscheduled(GenericKubernetesResource vmi) {
-        List<Map<String, String>> conditions = vmi.get("status", "conditions");
-        return conditions == null
-                ? Optional.empty()
-                : conditions.stream().filter(c -> SCHEDULED.equals(c.get("type"))).findFirst();
-    }
+  /** The VMI's PodScheduled condition, which exists only while its pod has no node. */
+  static Optional<Map<String, String>> unscheduled(GenericKubernetesResource vmi) {
+    List<Map<String, String>> conditions = vmi.get("status", "conditions");
+    return conditions == null
+        ? Optional.empty()
+        : conditions.stream().filter(c -> SCHEDULED.equals(c.get("type"))).findFirst();
+  }
 }

@@ -27,160 +27,157 @@ import java.util.stream.Stream;
  */
 record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
 
-    private static final String VOLUMES = "/api/v1/persistentvolumes";
+  private static final String VOLUMES = "/api/v1/persistentvolumes";
 
-    /** Real provisioners set this attribute too. Volumes that tests create by hand lack it. */
-    private static final String IDENTITY = "storage.kubernetes.io/csiProvisionerIdentity";
+  /** Real provisioners set this attribute too. Volumes that tests create by hand lack it. */
+  private static final String IDENTITY = "storage.kubernetes.io/csiProvisionerIdentity";
 
-    private static final String PROTECTION = "kubernetes.io/pv-protection";
+  private static final String PROTECTION = "kubernetes.io/pv-protection";
 
-    /** Real controllers need a moment, in which clients see the volume as Terminating. */
-    private static final Duration TERMINATING = Duration.ofSeconds(2);
+  /** Real controllers need a moment, in which clients see the volume as Terminating. */
+  private static final Duration TERMINATING = Duration.ofSeconds(2);
 
-    /** Whether it is a LINSTOR volume of this provisioner, or a copy of one. */
-    static boolean isLinstorVolume(PersistentVolume volume) {
-        var csi = volume.getSpec().getCsi();
-        return csi != null
-                && Disk.LINSTOR.equals(csi.getDriver())
-                && "sandbox".equals(csi.getVolumeAttributes().get(IDENTITY));
+  /** Whether it is a LINSTOR volume of this provisioner, or a copy of one. */
+  static boolean isLinstorVolume(PersistentVolume volume) {
+    var csi = volume.getSpec().getCsi();
+    return csi != null
+        && Disk.LINSTOR.equals(csi.getDriver())
+        && "sandbox".equals(csi.getVolumeAttributes().get(IDENTITY));
+  }
+
+  /** Creates the PVC's volume, if its class exists. The binder does the rest. */
+  void provision(PersistentVolumeClaim claim, String node)
+      throws IOException, InterruptedException {
+    String path = "/apis/storage.k8s.io/v1/storageclasses/";
+    Response found = ClusterApi.await(api.get(path + claim.getSpec().getStorageClassName()));
+    if (!found.ok()) {
+      return;
     }
-
-    /** Creates the PVC's volume, if its class exists. The binder does the rest. */
-    void provision(PersistentVolumeClaim claim, String node)
-            throws IOException, InterruptedException {
-        String path = "/apis/storage.k8s.io/v1/storageclasses/";
-        Response found = ClusterApi.await(api.get(path + claim.getSpec().getStorageClassName()));
-        if (!found.ok()) {
-            return;
-        }
-        StorageClass storageClass = api.read(found, StorageClass.class);
-        String name = "pvc-" + claim.getMetadata().getUid();
-        Quantity size = claim.getSpec().getResources().getRequests().get("storage");
-        long bytes = Quantity.getAmountInBytes(size).longValue();
-        drbd.manual.sizes.put(drbd.disk(node, name), bytes);
-        if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
-            drbd.create(resource(name, bytes, storageClass, node));
-            drbd.linstor()
-                    .createdFor(
-                            name,
-                            claim.getMetadata().getNamespace(),
-                            claim.getMetadata().getName());
-        }
-        Response created = ClusterApi.await(api.create(VOLUMES, volume(name, claim, storageClass)));
-        if (created.ok()) {
-            view.volumes.wrote(api.read(created, PersistentVolume.class));
-        }
+    StorageClass storageClass = api.read(found, StorageClass.class);
+    String name = "pvc-" + claim.getMetadata().getUid();
+    Quantity size = claim.getSpec().getResources().getRequests().get("storage");
+    long bytes = Quantity.getAmountInBytes(size).longValue();
+    drbd.manual.sizes.put(drbd.disk(node, name), bytes);
+    if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
+      drbd.create(resource(name, bytes, storageClass, node));
+      drbd.linstor()
+          .createdFor(name, claim.getMetadata().getNamespace(), claim.getMetadata().getName());
     }
-
-    /** The first replica is on the consumer's node, and the others at the other site. */
-    private ResourceDefinition resource(
-            String name, long bytes, StorageClass storageClass, String node) {
-        List<String> others =
-                drbd.nodes().stream()
-                        .filter(other -> !drbd.siteOf(other).equals(drbd.siteOf(node)))
-                        .filter(drbd::hasModule)
-                        .sorted(Comparator.comparingLong(other -> -nodesAtSiteOf(other)))
-                        .toList();
-        int count = Integer.parseInt(parameter(storageClass, "placementcount").orElse("1"));
-        var requested =
-                new ResourceDefinition(
-                        name,
-                        List.of(bytes),
-                        Stream.concat(Stream.of(node), others.stream()).limit(count).toList(),
-                        List.of(),
-                        new Options(Protocol.C, Quorum.OFF));
-        return parameter(storageClass, "resource/quorum").filter("off"::equals).isPresent()
-                ? requested
-                : LinstorController.complete(requested, others.reversed(), 0);
+    Response created = ClusterApi.await(api.create(VOLUMES, volume(name, claim, storageClass)));
+    if (created.ok()) {
+      view.volumes.wrote(api.read(created, PersistentVolume.class));
     }
+  }
 
-    /** A site with a single node only breaks ties. */
-    private long nodesAtSiteOf(String node) {
-        return drbd.nodes().stream().filter(n -> drbd.siteOf(n).equals(drbd.siteOf(node))).count();
-    }
+  /** The first replica is on the consumer's node, and the others at the other site. */
+  private ResourceDefinition resource(
+      String name, long bytes, StorageClass storageClass, String node) {
+    List<String> others =
+        drbd.nodes().stream()
+            .filter(other -> !drbd.siteOf(other).equals(drbd.siteOf(node)))
+            .filter(drbd::hasModule)
+            .sorted(Comparator.comparingLong(other -> -nodesAtSiteOf(other)))
+            .toList();
+    int count = Integer.parseInt(parameter(storageClass, "placementcount").orElse("1"));
+    var requested =
+        new ResourceDefinition(
+            name,
+            List.of(bytes),
+            Stream.concat(Stream.of(node), others.stream()).limit(count).toList(),
+            List.of(),
+            new Options(Protocol.C, Quorum.OFF));
+    return parameter(storageClass, "resource/quorum").filter("off"::equals).isPresent()
+        ? requested
+        : LinstorController.complete(requested, others.reversed(), 0);
+  }
 
-    private static Optional<String> parameter(StorageClass storageClass, String ending) {
-        return storageClass.getParameters().entrySet().stream()
-                .filter(one -> one.getKey().toLowerCase(Locale.ROOT).endsWith(ending))
-                .map(Map.Entry::getValue)
-                .findFirst();
-    }
+  /** A site with a single node only breaks ties. */
+  private long nodesAtSiteOf(String node) {
+    return drbd.nodes().stream().filter(n -> drbd.siteOf(n).equals(drbd.siteOf(node))).count();
+  }
 
-    private static PersistentVolume volume(
-            String name, PersistentVolumeClaim claim, StorageClass storageClass) {
-        return new PersistentVolumeBuilder()
-                .withNewMetadata()
-                .withName(name)
-                .addToAnnotations("pv.kubernetes.io/provisioned-by", storageClass.getProvisioner())
-                .endMetadata()
-                .withNewSpec()
-                .withStorageClassName(storageClass.getMetadata().getName())
-                .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
-                .withVolumeMode(claim.getSpec().getVolumeMode())
-                .withAccessModes(claim.getSpec().getAccessModes())
-                .withCapacity(claim.getSpec().getResources().getRequests())
-                .withNewCsi()
-                .withDriver(storageClass.getProvisioner())
-                .withVolumeHandle(name)
-                .addToVolumeAttributes(IDENTITY, "sandbox")
-                .endCsi()
-                .withNewClaimRef()
-                .withNamespace(claim.getMetadata().getNamespace())
-                .withName(claim.getMetadata().getName())
-                .withUid(claim.getMetadata().getUid())
-                .endClaimRef()
-                .endSpec()
-                .build();
-    }
+  private static Optional<String> parameter(StorageClass storageClass, String ending) {
+    return storageClass.getParameters().entrySet().stream()
+        .filter(one -> one.getKey().toLowerCase(Locale.ROOT).endsWith(ending))
+        .map(Map.Entry::getValue)
+        .findFirst();
+  }
 
-    /** Does what is due for a volume. False if it must be called again. */
-    boolean reconcile(PersistentVolume volume) throws IOException, InterruptedException {
-        return reclaim(volume) && (!isLinstorVolume(volume) || protect(volume));
-    }
+  private static PersistentVolume volume(
+      String name, PersistentVolumeClaim claim, StorageClass storageClass) {
+    return new PersistentVolumeBuilder()
+        .withNewMetadata()
+        .withName(name)
+        .addToAnnotations("pv.kubernetes.io/provisioned-by", storageClass.getProvisioner())
+        .endMetadata()
+        .withNewSpec()
+        .withStorageClassName(storageClass.getMetadata().getName())
+        .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
+        .withVolumeMode(claim.getSpec().getVolumeMode())
+        .withAccessModes(claim.getSpec().getAccessModes())
+        .withCapacity(claim.getSpec().getResources().getRequests())
+        .withNewCsi()
+        .withDriver(storageClass.getProvisioner())
+        .withVolumeHandle(name)
+        .addToVolumeAttributes(IDENTITY, "sandbox")
+        .endCsi()
+        .withNewClaimRef()
+        .withNamespace(claim.getMetadata().getNamespace())
+        .withName(claim.getMetadata().getName())
+        .withUid(claim.getMetadata().getUid())
+        .endClaimRef()
+        .endSpec()
+        .build();
+  }
 
-    /** Adds the finalizer, and removes it from a deleted volume that is no longer bound. */
-    private boolean protect(PersistentVolume volume) throws IOException, InterruptedException {
-        var metadata = volume.getMetadata();
-        List<String> finalizers = new ArrayList<>(metadata.getFinalizers());
-        if (!KubeVirt.isDeleting(volume)) {
-            if (finalizers.contains(PROTECTION)) {
-                return true;
-            }
-            finalizers.add(PROTECTION);
-        } else if (isIn("Bound", volume) || !finalizers.remove(PROTECTION)) {
-            return true;
-        } else if (Instant.parse(metadata.getDeletionTimestamp())
-                .plus(TERMINATING)
-                .isAfter(Instant.now())) {
-            return false;
-        }
-        Map<String, ?> change =
-                Map.of("resourceVersion", metadata.getResourceVersion(), "finalizers", finalizers);
-        String path = VOLUMES + "/" + metadata.getName();
-        Response response = ClusterApi.await(api.merge(path, Map.of("metadata", change)));
-        return response.ok() || response.missing();
-    }
+  /** Does what is due for a volume. False if it must be called again. */
+  boolean reconcile(PersistentVolume volume) throws IOException, InterruptedException {
+    return reclaim(volume) && (!isLinstorVolume(volume) || protect(volume));
+  }
 
-    private static boolean isIn(String phase, PersistentVolume volume) {
-        return volume.getStatus() != null && phase.equals(volume.getStatus().getPhase());
+  /** Adds the finalizer, and removes it from a deleted volume that is no longer bound. */
+  private boolean protect(PersistentVolume volume) throws IOException, InterruptedException {
+    var metadata = volume.getMetadata();
+    List<String> finalizers = new ArrayList<>(metadata.getFinalizers());
+    if (!KubeVirt.isDeleting(volume)) {
+      if (finalizers.contains(PROTECTION)) {
+        return true;
+      }
+      finalizers.add(PROTECTION);
+    } else if (isIn("Bound", volume) || !finalizers.remove(PROTECTION)) {
+      return true;
+    } else if (Instant.parse(metadata.getDeletionTimestamp())
+        .plus(TERMINATING)
+        .isAfter(Instant.now())) {
+      return false;
     }
+    Map<String, ?> change =
+        Map.of("resourceVersion", metadata.getResourceVersion(), "finalizers", finalizers);
+    String path = VOLUMES + "/" + metadata.getName();
+    Response response = ClusterApi.await(api.merge(path, Map.of("metadata", change)));
+    return response.ok() || response.missing();
+  }
 
-    /** Deletes a released volume with its data, at all sites. False while it is in use. */
-    private boolean reclaim(PersistentVolume volume) throws IOException, InterruptedException {
-        var spec = volume.getSpec();
-        if (spec.getCsi() == null
-                || !spec.getCsi().getVolumeAttributes().containsKey(IDENTITY)
-                || !"Delete".equals(spec.getPersistentVolumeReclaimPolicy())
-                || !isIn("Released", volume)) {
-            return true;
-        }
-        try {
-            Disk.drbd(volume).ifPresent(below -> drbd.delete(below.resource()));
-        } catch (IllegalStateException open) {
-            return false;
-        }
-        String path = VOLUMES + "/" + volume.getMetadata().getName();
-        Response response = ClusterApi.await(api.delete(path, volume.getMetadata().getUid()));
-        return response.ok() || response.missing();
+  private static boolean isIn(String phase, PersistentVolume volume) {
+    return volume.getStatus() != null && phase.equals(volume.getStatus().getPhase());
+  }
+
+  /** Deletes a released volume with its data, at all sites. False while it is in use. */
+  private boolean reclaim(PersistentVolume volume) throws IOException, InterruptedException {
+    var spec = volume.getSpec();
+    if (spec.getCsi() == null
+        || !spec.getCsi().getVolumeAttributes().containsKey(IDENTITY)
+        || !"Delete".equals(spec.getPersistentVolumeReclaimPolicy())
+        || !isIn("Released", volume)) {
+      return true;
     }
+    try {
+      Disk.drbd(volume).ifPresent(below -> drbd.delete(below.resource()));
+    } catch (IllegalStateException open) {
+      return false;
+    }
+    String path = VOLUMES + "/" + volume.getMetadata().getName();
+    Response response = ClusterApi.await(api.delete(path, volume.getMetadata().getUid()));
+    return response.ok() || response.missing();
+  }
 }

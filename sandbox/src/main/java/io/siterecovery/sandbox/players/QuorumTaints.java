@@ -18,65 +18,59 @@ import java.util.Optional;
  */
 final class QuorumTaints {
 
-    static final int EVERY_SECONDS = 5;
+  static final int EVERY_SECONDS = 5;
 
-    private static final String KEY = "drbd.linbit.com/lost-quorum";
+  private static final String KEY = "drbd.linbit.com/lost-quorum";
 
-    private final ClusterApi api;
-    private final ClusterView view;
-    private final DrbdHosts drbd;
-    private final List<String> machines;
+  private final ClusterApi api;
+  private final ClusterView view;
+  private final DrbdHosts drbd;
+  private final List<String> machines;
 
-    QuorumTaints(ClusterApi api, ClusterView view, DrbdHosts drbd, List<String> machines) {
-        this.api = api;
-        this.view = view;
-        this.drbd = drbd;
-        this.machines = machines;
+  QuorumTaints(ClusterApi api, ClusterView view, DrbdHosts drbd, List<String> machines) {
+    this.api = api;
+    this.view = view;
+    this.drbd = drbd;
+    this.machines = machines;
+  }
+
+  /**
+   * Checks all nodes. A write that fails, or meets a changed node, is repeated at the next check.
+   */
+  void reconcile() {
+    for (String machine : machines) {
+      Optional<Node> node = view.nodes.get(null, machine);
+      if (node.isPresent() && node.get().getSpec() != null && drbd.isPowered(machine)) {
+        reconcile(machine, node.get());
+      }
     }
+  }
 
-    /**
-     * Checks all nodes. A write that fails, or meets a changed node, is repeated at the next check.
-     */
-    void reconcile() {
-        for (String machine : machines) {
-            Optional<Node> node = view.nodes.get(null, machine);
-            if (node.isPresent() && node.get().getSpec() != null && drbd.isPowered(machine)) {
-                reconcile(machine, node.get());
-            }
-        }
+  private void reconcile(String machine, Node node) {
+    List<Taint> taints = new ArrayList<>(node.getSpec().getTaints());
+    boolean tainted = taints.removeIf(t -> t.getKey().equals(KEY));
+    boolean lost = drbd.lostQuorum(machine);
+    if (tainted == lost) {
+      return;
     }
-
-    private void reconcile(String machine, Node node) {
-        List<Taint> taints = new ArrayList<>(node.getSpec().getTaints());
-        boolean tainted = taints.removeIf(t -> t.getKey().equals(KEY));
-        boolean lost = drbd.lostQuorum(machine);
-        if (tainted == lost) {
-            return;
-        }
-        if (lost) {
-            String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-            taints.add(
-                    new TaintBuilder()
-                            .withKey(KEY)
-                            .withEffect("NoSchedule")
-                            .withTimeAdded(now)
-                            .build());
-        }
-        var _ =
-                api.merge(
-                                "/api/v1/nodes/" + machine,
-                                Map.of(
-                                        "metadata",
-                                        Map.of(
-                                                "resourceVersion",
-                                                node.getMetadata().getResourceVersion()),
-                                        "spec",
-                                        Map.of("taints", taints)))
-                        .thenAccept(
-                                (Response response) -> {
-                                    if (response.ok()) {
-                                        view.nodes.wrote(api.read(response, Node.class));
-                                    }
-                                });
+    if (lost) {
+      String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+      taints.add(
+          new TaintBuilder().withKey(KEY).withEffect("NoSchedule").withTimeAdded(now).build());
     }
+    var _ =
+        api.merge(
+                "/api/v1/nodes/" + machine,
+                Map.of(
+                    "metadata",
+                    Map.of("resourceVersion", node.getMetadata().getResourceVersion()),
+                    "spec",
+                    Map.of("taints", taints)))
+            .thenAccept(
+                (Response response) -> {
+                  if (response.ok()) {
+                    view.nodes.wrote(api.read(response, Node.class));
+                  }
+                });
+  }
 }

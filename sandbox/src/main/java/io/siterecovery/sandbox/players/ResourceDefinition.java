@@ -11,58 +11,58 @@ import java.util.List;
  * @param clients nodes without data that run the VM
  */
 public record ResourceDefinition(
-        String name,
-        List<Long> volumeBytes,
-        List<String> diskful,
-        List<String> diskless,
-        List<Client> clients,
-        Options options) {
+    String name,
+    List<Long> volumeBytes,
+    List<String> diskful,
+    List<String> diskless,
+    List<Client> clients,
+    Options options) {
 
-    public ResourceDefinition {
-        volumeBytes = List.copyOf(volumeBytes);
-        diskful = List.copyOf(diskful);
-        diskless = List.copyOf(diskless);
-        clients = List.copyOf(clients);
+  public ResourceDefinition {
+    volumeBytes = List.copyOf(volumeBytes);
+    diskful = List.copyOf(diskful);
+    diskless = List.copyOf(diskless);
+    clients = List.copyOf(clients);
+  }
+
+  public ResourceDefinition(
+      String name,
+      List<Long> volumeBytes,
+      List<String> diskful,
+      List<String> diskless,
+      Options options) {
+    this(name, volumeBytes, diskful, diskless, List.of(), options);
+  }
+
+  /**
+   * @param tieBreaker false for {@code tiebreaker no}
+   */
+  public record Client(String node, boolean tieBreaker) {}
+
+  public enum Protocol {
+    A,
+    C
+  }
+
+  public enum Quorum {
+    OFF,
+    MAJORITY
+  }
+
+  /**
+   * The treatment of writes while there is no quorum. {@code SUSPEND_IO} comes with the other
+   * options that Piraeus sets: {@code on-suspended-primary-outdated force-secondary} and {@code
+   * rr-conflict retry-connect}.
+   */
+  public enum OnNoQuorum {
+    IO_ERROR,
+    SUSPEND_IO
+  }
+
+  public record Options(Protocol protocol, Quorum quorum, OnNoQuorum onNoQuorum) {
+
+    public Options(Protocol protocol, Quorum quorum) {
+      this(protocol, quorum, OnNoQuorum.IO_ERROR);
     }
-
-    public ResourceDefinition(
-            String name,
-            List<Long> volumeBytes,
-            List<String> diskful,
-            List<String> diskless,
-            Options options) {
-        this(name, volumeBytes, diskful, diskless, List.of(), options);
-    }
-
-    /**
-     * @param tieBreaker false for {@code tiebreaker no}
-     */
-    public record Client(String node, boolean tieBreaker) {}
-
-    public enum Protocol {
-        A,
-        C
-    }
-
-    public enum Quorum {
-        OFF,
-        MAJORITY
-    }
-
-    /**
-     * The treatment of writes while there is no quorum. {@code SUSPEND_IO} comes with the other
-     * options that Piraeus sets: {@code on-suspended-primary-outdated force-secondary} and {@code
-     * rr-conflict retry-connect}.
-     */
-    public enum OnNoQuorum {
-        IO_ERROR,
-        SUSPEND_IO
-    }
-
-    public record Options(Protocol protocol, Quorum quorum, OnNoQuorum onNoQuorum) {
-
-        public Options(Protocol protocol, Quorum quorum) {
-            this(protocol, quorum, OnNoQuorum.IO_ERROR);
-        }
-    }
+  }
 }

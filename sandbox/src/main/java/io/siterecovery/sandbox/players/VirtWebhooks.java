@@ -12,46 +12,45 @@ import java.util.function.BooleanSupplier;
  */
 record VirtWebhooks(BooleanSupplier isUp) implements AdmissionWebhook {
 
-    @Override
-    public void review(Attributes write) {
-        String table = write.resource().table();
-        boolean isVm = table.equals("virtualmachines.kubevirt.io");
-        if (!isVm && !table.equals("virtualmachineinstances.kubevirt.io")) {
-            return;
-        }
-        String webhook =
-                write.subresource().isEmpty()
-                        ? table.replaceFirst("\\.", "-mutator.")
-                        : "kubevirt-crd-status-validator.kubevirt.io";
-        if (!isUp.getAsBoolean()) {
-            throw new ApiError(
-                    500,
-                    "InternalError",
-                    "Internal error occurred: failed calling webhook \"%s\": no endpoints available for service \"virt-api\""
-                            .formatted(webhook));
-        }
-        JsonNode before = write.before();
-        JsonNode after = write.object();
-        if (isVm
-                && before != null
-                && after != null
-                && VmRevisions.FIELDS.stream()
-                        .anyMatch(
-                                field ->
-                                        isRenamedWhilePinned(
-                                                before.path("spec").path(field),
-                                                after.path("spec").path(field)))) {
-            throw new ApiError(
-                    422,
-                    "Invalid",
-                    "admission webhook \"%s\" denied the request: the Matcher Name has been updated without updating the RevisionName"
-                            .formatted(webhook));
-        }
+  @Override
+  public void review(Attributes write) {
+    String table = write.resource().table();
+    boolean isVm = table.equals("virtualmachines.kubevirt.io");
+    if (!isVm && !table.equals("virtualmachineinstances.kubevirt.io")) {
+      return;
     }
+    String webhook =
+        write.subresource().isEmpty()
+            ? table.replaceFirst("\\.", "-mutator.")
+            : "kubevirt-crd-status-validator.kubevirt.io";
+    if (!isUp.getAsBoolean()) {
+      throw new ApiError(
+          500,
+          "InternalError",
+          "Internal error occurred: failed calling webhook \"%s\": no endpoints available for service \"virt-api\""
+              .formatted(webhook));
+    }
+    JsonNode before = write.before();
+    JsonNode after = write.object();
+    if (isVm
+        && before != null
+        && after != null
+        && VmRevisions.FIELDS.stream()
+            .anyMatch(
+                field ->
+                    isRenamedWhilePinned(
+                        before.path("spec").path(field), after.path("spec").path(field)))) {
+      throw new ApiError(
+          422,
+          "Invalid",
+          "admission webhook \"%s\" denied the request: the Matcher Name has been updated without updating the RevisionName"
+              .formatted(webhook));
+    }
+  }
 
-    private static boolean isRenamedWhilePinned(JsonNode before, JsonNode after) {
-        return !before.path("revisionName").asText().isEmpty()
-                && before.path("revisionName").equals(after.path("revisionName"))
-                && !before.path("name").equals(after.path("name"));
-    }
+  private static boolean isRenamedWhilePinned(JsonNode before, JsonNode after) {
+    return !before.path("revisionName").asText().isEmpty()
+        && before.path("revisionName").equals(after.path("revisionName"))
+        && !before.path("name").equals(after.path("name"));
+  }
 }

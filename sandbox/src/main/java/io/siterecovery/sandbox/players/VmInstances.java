@@ -11,124 +11,110 @@ import java.util.concurrent.CompletableFuture;
 /** Writes VirtualMachineInstances as KubeVirt does. */
 final class VmInstances {
 
-    private final ClusterApi api;
-    private final ClusterView view;
+  private final ClusterApi api;
+  private final ClusterView view;
 
-    VmInstances(ClusterApi api, ClusterView view) {
-        this.api = api;
-        this.view = view;
-    }
+  VmInstances(ClusterApi api, ClusterView view) {
+    this.api = api;
+    this.view = view;
+  }
 
-    CompletableFuture<Response> create(VmKey key, GenericKubernetesResource vm) {
-        return api.create(
-                "/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances"
-                        .formatted(key.namespace()),
-                newInstance(key, vm));
-    }
+  CompletableFuture<Response> create(VmKey key, GenericKubernetesResource vm) {
+    return api.create(
+        "/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances".formatted(key.namespace()),
+        newInstance(key, vm));
+  }
 
-    CompletableFuture<Boolean> setStatus(
-            VmKey key, GenericKubernetesResource vmi, Map<String, ?> status) {
-        return write(key, vmi, Map.of("uid", vmi.getMetadata().getUid()), status);
-    }
+  CompletableFuture<Boolean> setStatus(
+      VmKey key, GenericKubernetesResource vmi, Map<String, ?> status) {
+    return write(key, vmi, Map.of("uid", vmi.getMetadata().getUid()), status);
+  }
 
-    /** Hands the VMI to a node. Its guest boots only if admission accepts this write. */
-    CompletableFuture<Boolean> setNode(VmKey key, GenericKubernetesResource vmi, String node) {
-        return write(
-                key,
-                vmi,
+  /** Hands the VMI to a node. Its guest boots only if admission accepts this write. */
+  CompletableFuture<Boolean> setNode(VmKey key, GenericKubernetesResource vmi, String node) {
+    return write(
+        key,
+        vmi,
+        Map.of("uid", vmi.getMetadata().getUid(), "labels", Map.of("kubevirt.io/nodeName", node)),
+        Map.of("phase", "Scheduled", "nodeName", node, "conditions", List.of()));
+  }
+
+  private CompletableFuture<Boolean> write(
+      VmKey key, GenericKubernetesResource vmi, Map<String, ?> metadata, Map<String, ?> status) {
+    return api.merge(
+            KubeVirt.vmiPath(key.namespace(), key.name()),
+            Map.of("metadata", metadata, "status", status))
+        .thenApply(
+            a -> {
+              if (a.ok()) {
+                view.vmis.wrote(api.read(a, GenericKubernetesResource.class));
+              } else if (a.missing()) {
+                view.vmis.deleted(vmi);
+              }
+              return a.ok();
+            });
+  }
+
+  /** Returns true if the VMI has exactly these finalizers afterwards, or is gone. */
+  boolean setFinalizers(VmKey key, GenericKubernetesResource vmi, List<String> finalizers)
+      throws IOException, InterruptedException {
+    Response response =
+        ClusterApi.await(
+            api.merge(
+                KubeVirt.vmiPath(key.namespace(), key.name()),
                 Map.of(
-                        "uid",
-                        vmi.getMetadata().getUid(),
-                        "labels",
-                        Map.of("kubevirt.io/nodeName", node)),
-                Map.of("phase", "Scheduled", "nodeName", node, "conditions", List.of()));
+                    "metadata",
+                    Map.of("uid", vmi.getMetadata().getUid(), "finalizers", finalizers))));
+    // 409: another VMI has that name by now, so this one is gone.
+    if (response.missing() || response.conflict() || (response.ok() && finalizers.isEmpty())) {
+      view.vmis.deleted(vmi);
+      return true;
     }
+    if (response.ok()) {
+      view.vmis.wrote(api.read(response, GenericKubernetesResource.class));
+    }
+    return response.ok();
+  }
 
-    private CompletableFuture<Boolean> write(
-            VmKey key,
-            GenericKubernetesResource vmi,
-            Map<String, ?> metadata,
-            Map<String, ?> status) {
-        return api.merge(
-                        KubeVirt.vmiPath(key.namespace(), key.name()),
-                        Map.of("metadata", metadata, "status", status))
-                .thenApply(
-                        a -> {
-                            if (a.ok()) {
-                                view.vmis.wrote(api.read(a, GenericKubernetesResource.class));
-                            } else if (a.missing()) {
-                                view.vmis.deleted(vmi);
-                            }
-                            return a.ok();
-                        });
-    }
+  /** The network interfaces of a running guest, with an address that follows from its name. */
+  static List<Map<String, Object>> interfaces(GenericKubernetesResource vmi) {
+    int hash = vmi.getMetadata().getName().hashCode() & 0xffff;
+    String address = "10.244.%d.%d".formatted(hash >> 8, hash & 0xff);
+    return List.of(
+        Map.of(
+            "name",
+            "default",
+            "ipAddress",
+            address,
+            "ipAddresses",
+            List.of(address),
+            "mac",
+            "02:00:00:00:%02x:%02x".formatted(hash >> 8, hash & 0xff)));
+  }
 
-    /** Returns true if the VMI has exactly these finalizers afterwards, or is gone. */
-    boolean setFinalizers(VmKey key, GenericKubernetesResource vmi, List<String> finalizers)
-            throws IOException, InterruptedException {
-        Response response =
-                ClusterApi.await(
-                        api.merge(
-                                KubeVirt.vmiPath(key.namespace(), key.name()),
-                                Map.of(
-                                        "metadata",
-                                        Map.of(
-                                                "uid",
-                                                vmi.getMetadata().getUid(),
-                                                "finalizers",
-                                                finalizers))));
-        // 409: another VMI has that name by now, so this one is gone.
-        if (response.missing() || response.conflict() || (response.ok() && finalizers.isEmpty())) {
-            view.vmis.deleted(vmi);
-            return true;
-        }
-        if (response.ok()) {
-            view.vmis.wrote(api.read(response, GenericKubernetesResource.class));
-        }
-        return response.ok();
+  private static Map<String, ?> newInstance(VmKey key, GenericKubernetesResource vm) {
+    var metadata = new HashMap<String, Object>();
+    Map<String, Object> labels = vm.get("spec", "template", "metadata", "labels");
+    metadata.put("name", key.name());
+    metadata.put("namespace", key.namespace());
+    metadata.put("finalizers", List.of(KubeVirt.CONTROLLER_FINALIZER, KubeVirt.POD_FINALIZER));
+    metadata.put(
+        "ownerReferences",
+        List.of(PodLauncher.owner("VirtualMachine", key.name(), vm.getMetadata().getUid())));
+    if (labels != null) {
+      metadata.put("labels", labels);
     }
-
-    /** The network interfaces of a running guest, with an address that follows from its name. */
-    static List<Map<String, Object>> interfaces(GenericKubernetesResource vmi) {
-        int hash = vmi.getMetadata().getName().hashCode() & 0xffff;
-        String address = "10.244.%d.%d".formatted(hash >> 8, hash & 0xff);
-        return List.of(
-                Map.of(
-                        "name",
-                        "default",
-                        "ipAddress",
-                        address,
-                        "ipAddresses",
-                        List.of(address),
-                        "mac",
-                        "02:00:00:00:%02x:%02x".formatted(hash >> 8, hash & 0xff)));
-    }
-
-    private static Map<String, ?> newInstance(VmKey key, GenericKubernetesResource vm) {
-        var metadata = new HashMap<String, Object>();
-        Map<String, Object> labels = vm.get("spec", "template", "metadata", "labels");
-        metadata.put("name", key.name());
-        metadata.put("namespace", key.namespace());
-        metadata.put("finalizers", List.of(KubeVirt.CONTROLLER_FINALIZER, KubeVirt.POD_FINALIZER));
-        metadata.put(
-                "ownerReferences",
-                List.of(
-                        PodLauncher.owner(
-                                "VirtualMachine", key.name(), vm.getMetadata().getUid())));
-        if (labels != null) {
-            metadata.put("labels", labels);
-        }
-        Map<String, Object> spec = vm.get("spec", "template", "spec");
-        return Map.of(
-                "apiVersion",
-                "kubevirt.io/v1",
-                "kind",
-                "VirtualMachineInstance",
-                "metadata",
-                metadata,
-                "spec",
-                spec == null ? Map.of() : spec,
-                "status",
-                Map.of("phase", "Scheduling"));
-    }
+    Map<String, Object> spec = vm.get("spec", "template", "spec");
+    return Map.of(
+        "apiVersion",
+        "kubevirt.io/v1",
+        "kind",
+        "VirtualMachineInstance",
+        "metadata",
+        metadata,
+        "spec",
+        spec == null ? Map.of() : spec,
+        "status",
+        Map.of("phase", "Scheduling"));
+  }
 }

@@ -7,12 +7,12 @@ package io.siterecovery.sandbox.players;
  */
 record Volume(int number, int minor, long sizeKib) {
 
-    String keys(String resource) {
-        return "name:%s volume:%d minor:%d".formatted(resource, number, minor);
-    }
+  String keys(String resource) {
+    return "name:%s volume:%d minor:%d".formatted(resource, number, minor);
+  }
 
-    /** Of a helper that a connection calls for this volume. */
-    String suffix() {
-        return " volume:%d minor:%d".formatted(number, minor);
-    }
+  /** Of a helper that a connection calls for this volume. */
+  String suffix() {
+    return " volume:%d minor:%d".formatted(number, minor);
+  }
 }

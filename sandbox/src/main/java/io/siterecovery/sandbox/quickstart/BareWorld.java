@@ -18,94 +18,86 @@ import java.util.stream.Stream;
  */
 public final class BareWorld implements AutoCloseable {
 
-    /** The VMs from the first example in the product documentation. */
-    private static final Deployment ESTATE = new Deployment("prod", List.of("staging"));
+  /** The VMs from the first example in the product documentation. */
+  private static final Deployment ESTATE = new Deployment("prod", List.of("staging"));
 
-    private static final List<Machine> MACHINES =
-            Stream.of("web-vm-1", "web-vm-2")
-                    .map(name -> new Machine("staging", name, Machine.REPLICATED, true))
-                    .toList();
+  private static final List<Machine> MACHINES =
+      Stream.of("web-vm-1", "web-vm-2")
+          .map(name -> new Machine("staging", name, Machine.REPLICATED, true))
+          .toList();
 
-    private final CleanupStack cleanup = new CleanupStack();
-    private final Path folder;
-    private final Map<Role, String> administrators;
-    private final EmbeddedKafka kafka;
-    private final Messaging messaging;
-    private final DrbdWorld drbd;
+  private final CleanupStack cleanup = new CleanupStack();
+  private final Path folder;
+  private final Map<Role, String> administrators;
+  private final EmbeddedKafka kafka;
+  private final Messaging messaging;
+  private final DrbdWorld drbd;
 
-    private BareWorld(Path folder, Map<Role, String> administrators, Delays guests) {
-        this.folder = folder;
-        this.administrators = administrators;
-        Vertx vertx = Vertx.vertx();
-        cleanup.hold(
-                () ->
-                        vertx.close()
-                                .toCompletionStage()
-                                .toCompletableFuture()
-                                .get(5, TimeUnit.SECONDS));
-        kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
-        messaging = new Messaging(kafka).prepareReplacement(kafka);
-        drbd = cleanup.hold(DrbdWorld.start());
-        startMachines(vertx, guests);
+  private BareWorld(Path folder, Map<Role, String> administrators, Delays guests) {
+    this.folder = folder;
+    this.administrators = administrators;
+    Vertx vertx = Vertx.vertx();
+    cleanup.hold(
+        () -> vertx.close().toCompletionStage().toCompletableFuture().get(5, TimeUnit.SECONDS));
+    kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
+    messaging = new Messaging(kafka).prepareReplacement(kafka);
+    drbd = cleanup.hold(DrbdWorld.start());
+    startMachines(vertx, guests);
+  }
+
+  /**
+   * @param folder an empty one, for kubeconfigs and Kafka's data
+   * @param primary an administrator's kubeconfig for that site; likewise {@code dr}
+   */
+  public static BareWorld start(Path folder, String primary, String dr, Delays guests) {
+    return new BareWorld(folder, Map.of(Role.PRIMARY, primary, Role.DR, dr), guests);
+  }
+
+  private void startMachines(Vertx vertx, Delays guests) {
+    StateFolder files = cleanup.hold(StateFolder.take(folder.resolve("kubeconfigs")));
+    for (Role role : List.of(Role.PRIMARY, Role.DR)) {
+      WorkloadPlayers.installCrds(administrator(role));
+      role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
     }
-
-    /**
-     * @param folder an empty one, for kubeconfigs and Kafka's data
-     * @param primary an administrator's kubeconfig for that site; likewise {@code dr}
-     */
-    public static BareWorld start(Path folder, String primary, String dr, Delays guests) {
-        return new BareWorld(folder, Map.of(Role.PRIMARY, primary, Role.DR, dr), guests);
+    List<SiteApi> sites =
+        Stream.of(Role.PRIMARY, Role.DR)
+            .map(
+                role ->
+                    cleanup.hold(
+                        SiteApi.connect(
+                            vertx, role, files.write(role.word(), administrator(role)))))
+            .toList();
+    MachineSetup estate =
+        new MachineSetup(sites.getFirst(), sites.getLast(), drbd, Replicas.DEFAULT);
+    estate.prepareClusters(List.of(ESTATE));
+    for (SiteApi site : sites) {
+      Role role = site.role();
+      cleanup.hold(
+          WorkloadPlayers.start(role.cluster(), administrator(role), drbd, guests, role.nodes()));
     }
+    estate.place(MACHINES);
+  }
 
-    private void startMachines(Vertx vertx, Delays guests) {
-        StateFolder files = cleanup.hold(StateFolder.take(folder.resolve("kubeconfigs")));
-        for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            WorkloadPlayers.installCrds(administrator(role));
-            role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
-        }
-        List<SiteApi> sites =
-                Stream.of(Role.PRIMARY, Role.DR)
-                        .map(
-                                role ->
-                                        cleanup.hold(
-                                                SiteApi.connect(
-                                                        vertx,
-                                                        role,
-                                                        files.write(
-                                                                role.word(), administrator(role)))))
-                        .toList();
-        MachineSetup estate =
-                new MachineSetup(sites.getFirst(), sites.getLast(), drbd, Replicas.DEFAULT);
-        estate.prepareClusters(List.of(ESTATE));
-        for (SiteApi site : sites) {
-            Role role = site.role();
-            cleanup.hold(
-                    WorkloadPlayers.start(
-                            role.cluster(), administrator(role), drbd, guests, role.nodes()));
-        }
-        estate.place(MACHINES);
-    }
+  private String administrator(Role role) {
+    return Objects.requireNonNull(administrators.get(role));
+  }
 
-    private String administrator(Role role) {
-        return Objects.requireNonNull(administrators.get(role));
-    }
+  /** The bootstrap address, as host:port. */
+  public String kafka() {
+    return kafka.bootstrap();
+  }
 
-    /** The bootstrap address, as host:port. */
-    public String kafka() {
-        return kafka.bootstrap();
-    }
+  /** The two Kafka users that an administrator creates, with their passwords. */
+  public Map<String, String> kafkaUsers() {
+    return messaging.passwords();
+  }
 
-    /** The two Kafka users that an administrator creates, with their passwords. */
-    public Map<String, String> kafkaUsers() {
-        return messaging.passwords();
-    }
+  public DrbdWorld drbd() {
+    return drbd;
+  }
 
-    public DrbdWorld drbd() {
-        return drbd;
-    }
-
-    @Override
-    public void close() {
-        cleanup.close();
-    }
+  @Override
+  public void close() {
+    cleanup.close();
+  }
 }

@@ -10,54 +10,54 @@ import org.slf4j.LoggerFactory;
  */
 final class CleanupStack implements AutoCloseable {
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
-    private boolean closed;
+  private final Deque<AutoCloseable> open = new ArrayDeque<>();
+  private boolean closed;
 
-    /**
-     * Adds a resource.
-     *
-     * @return the resource
-     * @throws QuickstartFailure if everything was stopped already; the resource is then closed
-     */
-    <T extends AutoCloseable> T hold(T resource) {
-        synchronized (this) {
-            if (!closed) {
-                open.push(resource);
-                return resource;
-            }
-        }
-        close(resource);
-        throw new QuickstartFailure("stopped");
+  /**
+   * Adds a resource.
+   *
+   * @return the resource
+   * @throws QuickstartFailure if everything was stopped already; the resource is then closed
+   */
+  <T extends AutoCloseable> T hold(T resource) {
+    synchronized (this) {
+      if (!closed) {
+        open.push(resource);
+        return resource;
+      }
     }
+    close(resource);
+    throw new QuickstartFailure("stopped");
+  }
 
-    synchronized boolean isClosed() {
-        return closed;
-    }
+  synchronized boolean isClosed() {
+    return closed;
+  }
 
-    @Override
-    public void close() {
-        while (true) {
-            AutoCloseable next;
-            synchronized (this) {
-                closed = true;
-                next = open.poll();
-            }
-            if (next == null) {
-                return;
-            }
-            close(next);
-        }
+  @Override
+  public void close() {
+    while (true) {
+      AutoCloseable next;
+      synchronized (this) {
+        closed = true;
+        next = open.poll();
+      }
+      if (next == null) {
+        return;
+      }
+      close(next);
     }
+  }
 
-    private static void close(AutoCloseable resource) {
-        try {
-            resource.close();
-        } catch (Exception e) {
-            LoggerFactory.getLogger(CleanupStack.class)
-                    .atWarn()
-                    .addKeyValue("resource", resource.getClass().getName())
-                    .setCause(e)
-                    .log("failed to close a resource");
-        }
+  private static void close(AutoCloseable resource) {
+    try {
+      resource.close();
+    } catch (Exception e) {
+      LoggerFactory.getLogger(CleanupStack.class)
+          .atWarn()
+          .addKeyValue("resource", resource.getClass().getName())
+          .setCause(e)
+          .log("failed to close a resource");
     }
+  }
 }

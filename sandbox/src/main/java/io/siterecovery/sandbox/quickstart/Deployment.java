@@ -9,26 +9,26 @@ import java.util.List;
  */
 record Deployment(String name, List<String> namespaces, String storageModel) {
 
-    static final Deployment PROD =
-            new Deployment("prod", List.of("default", "production", "dr-system"));
-    static final Deployment STAGING = new Deployment("staging", List.of("staging"));
-    static final List<Deployment> ALL = List.of(PROD, STAGING);
+  static final Deployment PROD =
+      new Deployment("prod", List.of("default", "production", "dr-system"));
+  static final Deployment STAGING = new Deployment("staging", List.of("staging"));
+  static final List<Deployment> ALL = List.of(PROD, STAGING);
 
-    Deployment(String name, List<String> namespaces) {
-        this(name, namespaces, "linstor");
-    }
+  Deployment(String name, List<String> namespaces) {
+    this(name, namespaces, "linstor");
+  }
 
-    boolean usesDrbdOperator() {
-        return storageModel.equals("drbd-operator");
-    }
+  boolean usesDrbdOperator() {
+    return storageModel.equals("drbd-operator");
+  }
 
-    /** On the quorum cluster. */
-    String namespace() {
-        return "dr-" + name;
-    }
+  /** On the quorum cluster. */
+  String namespace() {
+    return "dr-" + name;
+  }
 
-    /** The user of its kubeconfigs. */
-    String user() {
-        return "site-recovery:" + name;
-    }
+  /** The user of its kubeconfigs. */
+  String user() {
+    return "site-recovery:" + name;
+  }
 }

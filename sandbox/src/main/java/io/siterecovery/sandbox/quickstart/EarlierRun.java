@@ -13,66 +13,64 @@ import java.util.List;
  */
 record EarlierRun(SiteApi api) {
 
-    private static final String MARK = "site-recovery-quickstart";
-    private static final Selector LAUNCHERS = Selector.labels("kubevirt.io=virt-launcher");
-    private static final Selector ONBOARDED =
-            Selector.labels("app.kubernetes.io/managed-by=site-recovery");
+  private static final String MARK = "site-recovery-quickstart";
+  private static final Selector LAUNCHERS = Selector.labels("kubevirt.io=virt-launcher");
+  private static final Selector ONBOARDED =
+      Selector.labels("app.kubernetes.io/managed-by=site-recovery");
 
-    /** The kinds to delete. Those that block or react to changes of the others come first. */
-    private static final List<ResourceKind> LEFT =
-            List.of(
-                    ResourceKind.GROUP_OWNERSHIP,
-                    ResourceKind.FAILOVER,
-                    ResourceKind.ALIAS_FAILOVER,
-                    ResourceKind.TEST_FAILOVER,
-                    ResourceKind.ALIAS_PROTECTION_REQUEST,
-                    ResourceKind.PROTECTION_REQUEST,
-                    ResourceKind.DRBD_VOLUME,
-                    ResourceKind.PROTECTION_GROUP,
-                    ResourceKind.ALIAS_PROTECTION_GROUP,
-                    ResourceKind.PROTECTION_ZONE,
-                    ResourceKind.VIRTUAL_MACHINE,
-                    ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                    ResourceKind.VOLUME_ATTACHMENT,
-                    ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                    ResourceKind.PERSISTENT_VOLUME);
+  /** The kinds to delete. Those that block or react to changes of the others come first. */
+  private static final List<ResourceKind> LEFT =
+      List.of(
+          ResourceKind.GROUP_OWNERSHIP,
+          ResourceKind.FAILOVER,
+          ResourceKind.ALIAS_FAILOVER,
+          ResourceKind.TEST_FAILOVER,
+          ResourceKind.ALIAS_PROTECTION_REQUEST,
+          ResourceKind.PROTECTION_REQUEST,
+          ResourceKind.DRBD_VOLUME,
+          ResourceKind.PROTECTION_GROUP,
+          ResourceKind.ALIAS_PROTECTION_GROUP,
+          ResourceKind.PROTECTION_ZONE,
+          ResourceKind.VIRTUAL_MACHINE,
+          ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+          ResourceKind.VOLUME_ATTACHMENT,
+          ResourceKind.PERSISTENT_VOLUME_CLAIM,
+          ResourceKind.PERSISTENT_VOLUME);
 
-    /**
-     * Deletes the objects. A cluster without our marker has never run a quickstart, so its VMs
-     * belong to its users and must not be deleted.
-     */
-    void clear() {
-        if (api.find(ResourceKind.CONFIG_MAP, "default", MARK).isPresent()) {
-            removeFences();
-            LEFT.forEach(kind -> api.deleteAll(kind, Selector.METADATA));
-            api.deleteAll(ResourceKind.POD, LAUNCHERS);
-            api.deleteAll(ResourceKind.SECRET, ONBOARDED);
-            return;
-        }
-        for (ResourceKind kind :
-                List.of(ResourceKind.VIRTUAL_MACHINE, ResourceKind.PROTECTION_ZONE)) {
-            if (!api.names(kind, Selector.METADATA).isEmpty()) {
-                throw new QuickstartFailure(
-                        "%s (%s) already contains a %s: --clusters requires API servers without any, because the quickstart simulates KubeVirt there and deletes existing objects"
-                                .formatted(api.role().cluster(), api.kubeconfig(), kind.kind()));
-            }
-        }
-        api.ensure(
-                ResourceKind.CONFIG_MAP,
-                Definitions.object(ResourceKind.CONFIG_MAP, "default", MARK));
+  /**
+   * Deletes the objects. A cluster without our marker has never run a quickstart, so its VMs belong
+   * to its users and must not be deleted.
+   */
+  void clear() {
+    if (api.find(ResourceKind.CONFIG_MAP, "default", MARK).isPresent()) {
+      removeFences();
+      LEFT.forEach(kind -> api.deleteAll(kind, Selector.METADATA));
+      api.deleteAll(ResourceKind.POD, LAUNCHERS);
+      api.deleteAll(ResourceKind.SECRET, ONBOARDED);
+      return;
     }
-
-    private void removeFences() {
-        for (ResourceKind kind :
-                List.of(ResourceKind.ADMISSION_POLICY_BINDING, ResourceKind.ADMISSION_POLICY)) {
-            api.names(kind, Selector.METADATA).stream()
-                    .filter(
-                            found ->
-                                    found.name().startsWith(ApiGroups.FENCE)
-                                            || found.name().startsWith(StartGuardPolicy.name(""))
-                                            || found.name().startsWith(OrdererPolicy.name("")))
-                    .forEach(found -> api.delete(kind, found));
-        }
-        api.deleteAll(ResourceKind.CONFIG_MAP, Selector.named(ApiGroups.FENCE));
+    for (ResourceKind kind : List.of(ResourceKind.VIRTUAL_MACHINE, ResourceKind.PROTECTION_ZONE)) {
+      if (!api.names(kind, Selector.METADATA).isEmpty()) {
+        throw new QuickstartFailure(
+            "%s (%s) already contains a %s: --clusters requires API servers without any, because the quickstart simulates KubeVirt there and deletes existing objects"
+                .formatted(api.role().cluster(), api.kubeconfig(), kind.kind()));
+      }
     }
+    api.ensure(
+        ResourceKind.CONFIG_MAP, Definitions.object(ResourceKind.CONFIG_MAP, "default", MARK));
+  }
+
+  private void removeFences() {
+    for (ResourceKind kind :
+        List.of(ResourceKind.ADMISSION_POLICY_BINDING, ResourceKind.ADMISSION_POLICY)) {
+      api.names(kind, Selector.METADATA).stream()
+          .filter(
+              found ->
+                  found.name().startsWith(ApiGroups.FENCE)
+                      || found.name().startsWith(StartGuardPolicy.name(""))
+                      || found.name().startsWith(OrdererPolicy.name("")))
+          .forEach(found -> api.delete(kind, found));
+    }
+    api.deleteAll(ResourceKind.CONFIG_MAP, Selector.named(ApiGroups.FENCE));
+  }
 }

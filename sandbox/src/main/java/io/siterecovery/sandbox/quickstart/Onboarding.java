@@ -10,72 +10,71 @@ import java.util.Map;
 /** Creates the objects of deployments, as onboarding does. */
 record Onboarding(Clusters clusters, Map<Role, SiteApi> apis, boolean agentActions) {
 
-    /** Installs the CRDs. This comes first, because an API server takes a moment to serve them. */
-    void installDefinitions() {
-        for (SiteApi api : apis.values()) {
-            for (Crd crd : Crd.ALL) {
-                api.ensure(ResourceKind.CUSTOM_RESOURCE_DEFINITION, crd.toJson());
-            }
-        }
+  /** Installs the CRDs. This comes first, because an API server takes a moment to serve them. */
+  void installDefinitions() {
+    for (SiteApi api : apis.values()) {
+      for (Crd crd : Crd.ALL) {
+        api.ensure(ResourceKind.CUSTOM_RESOURCE_DEFINITION, crd.toJson());
+      }
     }
+  }
 
-    void onboard(Deployment deployment) {
-        SiteApi quorum = api(Role.QUORUM);
-        quorum.ensure(ResourceKind.NAMESPACE, Definitions.deploymentNamespace(deployment.name()));
-        for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            String kubeconfig = clusters.deployment(role, deployment);
-            quorum.ensure(
-                    ResourceKind.SECRET,
-                    Definitions.kubeconfigSecret(
-                            deployment.namespace(), role.word() + "-kubeconfig", kubeconfig));
-        }
-        quorum.ensure(
-                ResourceKind.PROTECTION_ZONE,
-                Definitions.zone(deployment.name(), zone(deployment)));
+  void onboard(Deployment deployment) {
+    SiteApi quorum = api(Role.QUORUM);
+    quorum.ensure(ResourceKind.NAMESPACE, Definitions.deploymentNamespace(deployment.name()));
+    for (Role role : List.of(Role.PRIMARY, Role.DR)) {
+      String kubeconfig = clusters.deployment(role, deployment);
+      quorum.ensure(
+          ResourceKind.SECRET,
+          Definitions.kubeconfigSecret(
+              deployment.namespace(), role.word() + "-kubeconfig", kubeconfig));
     }
+    quorum.ensure(
+        ResourceKind.PROTECTION_ZONE, Definitions.zone(deployment.name(), zone(deployment)));
+  }
 
-    /** The onboarding request for the tenant-manager. */
-    ObjectNode requestFor(Deployment deployment) {
-        ObjectNode request =
-                PlatformAdmin.requestFor(
-                        deployment,
-                        zone(deployment),
-                        Map.of(
-                                Role.PRIMARY,
-                                clusters.deployment(Role.PRIMARY, deployment),
-                                Role.DR,
-                                clusters.deployment(Role.DR, deployment)));
-        if (api(Role.QUORUM).siteId().equals(api(Role.DR).siteId())) {
-            request.put("platformSite", true);
-        }
-        return request;
+  /** The onboarding request for the tenant-manager. */
+  ObjectNode requestFor(Deployment deployment) {
+    ObjectNode request =
+        PlatformAdmin.requestFor(
+            deployment,
+            zone(deployment),
+            Map.of(
+                Role.PRIMARY,
+                clusters.deployment(Role.PRIMARY, deployment),
+                Role.DR,
+                clusters.deployment(Role.DR, deployment)));
+    if (api(Role.QUORUM).siteId().equals(api(Role.DR).siteId())) {
+      request.put("platformSite", true);
     }
+    return request;
+  }
 
-    private ProtectionZoneSpec zone(Deployment deployment) {
-        return new ProtectionZoneSpec(
-                site(Role.PRIMARY),
-                site(Role.DR),
-                deployment.storageModel(),
-                deployment.namespaces(),
-                "Manual",
-                null,
-                "Remove",
-                null,
-                null,
-                null,
-                null,
-                agentActions ? ProtectionZoneSpec.AGENT : null);
-    }
+  private ProtectionZoneSpec zone(Deployment deployment) {
+    return new ProtectionZoneSpec(
+        site(Role.PRIMARY),
+        site(Role.DR),
+        deployment.storageModel(),
+        deployment.namespaces(),
+        "Manual",
+        null,
+        "Remove",
+        null,
+        null,
+        null,
+        null,
+        agentActions ? ProtectionZoneSpec.AGENT : null);
+  }
 
-    private ProtectionZoneSpec.Site site(Role role) {
-        return new ProtectionZoneSpec.Site(role.cluster(), null, api(role).uid());
-    }
+  private ProtectionZoneSpec.Site site(Role role) {
+    return new ProtectionZoneSpec.Site(role.cluster(), null, api(role).uid());
+  }
 
-    private SiteApi api(Role role) {
-        SiteApi api = apis.get(role);
-        if (api == null) {
-            throw new IllegalStateException("no " + role);
-        }
-        return api;
+  private SiteApi api(Role role) {
+    SiteApi api = apis.get(role);
+    if (api == null) {
+      throw new IllegalStateException("no " + role);
     }
+    return api;
+  }
 }

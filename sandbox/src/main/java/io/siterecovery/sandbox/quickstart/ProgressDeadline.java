@@ -9,49 +9,49 @@ import java.util.function.LongSupplier;
  * wait ends at once if a service that it depends on cannot start.
  */
 final class ProgressDeadline {
-    /** A service that only logs errors looks like progress, so the total is limited too. */
-    private static final int MAX_IDLE_LIMITS = 5;
+  /** A service that only logs errors looks like progress, so the total is limited too. */
+  private static final int MAX_IDLE_LIMITS = 5;
 
-    private final Duration idleLimit;
-    private final List<ServiceProcess> services;
-    private final LongSupplier nanoTime;
-    private final long begun;
-    private long progressed;
-    private long loggedBytes;
+  private final Duration idleLimit;
+  private final List<ServiceProcess> services;
+  private final LongSupplier nanoTime;
+  private final long begun;
+  private long progressed;
+  private long loggedBytes;
 
-    ProgressDeadline(Duration idleLimit, List<ServiceProcess> services) {
-        this(idleLimit, services, System::nanoTime);
+  ProgressDeadline(Duration idleLimit, List<ServiceProcess> services) {
+    this(idleLimit, services, System::nanoTime);
+  }
+
+  ProgressDeadline(Duration idleLimit, List<ServiceProcess> services, LongSupplier nanoTime) {
+    this.idleLimit = idleLimit;
+    this.services = services;
+    this.nanoTime = nanoTime;
+    this.begun = nanoTime.getAsLong();
+    this.progressed = begun;
+  }
+
+  void progressed() {
+    progressed = nanoTime.getAsLong();
+  }
+
+  /**
+   * Whether to give up. New output of a service counts as progress.
+   *
+   * @throws QuickstartFailure if a service is no longer restarted
+   */
+  boolean hasPassed() {
+    services.forEach(ServiceProcess::requireRestartable);
+    long logged = services.stream().mapToLong(service -> service.log().toFile().length()).sum();
+    if (logged != loggedBytes) {
+      loggedBytes = logged;
+      progressed();
     }
+    return nanoTime.getAsLong() - progressed > idleLimit.toNanos()
+        || waited().compareTo(idleLimit.multipliedBy(MAX_IDLE_LIMITS)) > 0;
+  }
 
-    ProgressDeadline(Duration idleLimit, List<ServiceProcess> services, LongSupplier nanoTime) {
-        this.idleLimit = idleLimit;
-        this.services = services;
-        this.nanoTime = nanoTime;
-        this.begun = nanoTime.getAsLong();
-        this.progressed = begun;
-    }
-
-    void progressed() {
-        progressed = nanoTime.getAsLong();
-    }
-
-    /**
-     * Whether to give up. New output of a service counts as progress.
-     *
-     * @throws QuickstartFailure if a service is no longer restarted
-     */
-    boolean hasPassed() {
-        services.forEach(ServiceProcess::requireRestartable);
-        long logged = services.stream().mapToLong(service -> service.log().toFile().length()).sum();
-        if (logged != loggedBytes) {
-            loggedBytes = logged;
-            progressed();
-        }
-        return nanoTime.getAsLong() - progressed > idleLimit.toNanos()
-                || waited().compareTo(idleLimit.multipliedBy(MAX_IDLE_LIMITS)) > 0;
-    }
-
-    Duration waited() {
-        return Duration.ofNanos(nanoTime.getAsLong() - begun);
-    }
+  Duration waited() {
+    return Duration.ofNanos(nanoTime.getAsLong() - begun);
+  }
 }

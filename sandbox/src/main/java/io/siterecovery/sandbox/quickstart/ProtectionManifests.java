@@ -3,11 +3,11 @@ package io.siterecovery.sandbox.quickstart;
 /** The manifests from the product documentation that protect VMs with the DRBD Operator. */
 public final class ProtectionManifests {
 
-    /**
-     * @param namespace of the deployment, on the quorum cluster
-     */
-    public static String policy(String namespace) {
-        return """
+  /**
+   * @param namespace of the deployment, on the quorum cluster
+   */
+  public static String policy(String namespace) {
+    return """
         apiVersion: siterecovery.trilio.io/v1
         kind: DRBDReplicationPolicy
         metadata:
@@ -25,14 +25,14 @@ public final class ProtectionManifests {
             name: cluster2
             replicationEndpoint: "10.0.0.2:7000"
         """
-                .formatted(namespace);
-    }
+        .formatted(namespace);
+  }
 
-    /**
-     * @param namespace of the deployment, on the quorum cluster
-     */
-    public static String request(String namespace, String vm, String vmNamespace) {
-        return """
+  /**
+   * @param namespace of the deployment, on the quorum cluster
+   */
+  public static String request(String namespace, String vm, String vmNamespace) {
+    return """
         apiVersion: siterecovery.trilio.io/v1alpha1
         kind: ProtectionRequest
         metadata:
@@ -43,8 +43,8 @@ public final class ProtectionManifests {
           vmNamespace: %s
           sourceCluster: cluster1
         """
-                .formatted(vm, namespace, vm, vmNamespace);
-    }
+        .formatted(vm, namespace, vm, vmNamespace);
+  }
 
-    private ProtectionManifests() {}
+  private ProtectionManifests() {}
 }

@@ -19,46 +19,46 @@ import java.util.function.Supplier;
  * @param hosts starts the hosts, which the world closes when it ends
  */
 record QuickstartOptions(
-        Optional<Path> clusters,
-        int groups,
-        int vms,
-        Duration vmStop,
-        Duration vmBoot,
-        Path state,
-        boolean exit,
-        boolean twoClusters,
-        Supplier<DrbdHosts> hosts) {
+    Optional<Path> clusters,
+    int groups,
+    int vms,
+    Duration vmStop,
+    Duration vmBoot,
+    Path state,
+    boolean exit,
+    boolean twoClusters,
+    Supplier<DrbdHosts> hosts) {
 
-    QuickstartOptions(
-            Optional<Path> clusters,
-            int groups,
-            int vms,
-            Duration vmStop,
-            Duration vmBoot,
-            Path state,
-            boolean exit,
-            boolean twoClusters) {
-        this(clusters, groups, vms, vmStop, vmBoot, state, exit, twoClusters, DrbdWorld::start);
-    }
+  QuickstartOptions(
+      Optional<Path> clusters,
+      int groups,
+      int vms,
+      Duration vmStop,
+      Duration vmBoot,
+      Path state,
+      boolean exit,
+      boolean twoClusters) {
+    this(clusters, groups, vms, vmStop, vmBoot, state, exit, twoClusters, DrbdWorld::start);
+  }
 
-    QuickstartOptions(
-            Optional<Path> clusters,
-            int groups,
-            int vms,
-            Duration vmStop,
-            Duration vmBoot,
-            Path state,
-            boolean exit) {
-        this(clusters, groups, vms, vmStop, vmBoot, state, exit, false);
-    }
+  QuickstartOptions(
+      Optional<Path> clusters,
+      int groups,
+      int vms,
+      Duration vmStop,
+      Duration vmBoot,
+      Path state,
+      boolean exit) {
+    this(clusters, groups, vms, vmStop, vmBoot, state, exit, false);
+  }
 
-    QuickstartOptions on(Supplier<DrbdHosts> others) {
-        return new QuickstartOptions(
-                clusters, groups, vms, vmStop, vmBoot, state, exit, twoClusters, others);
-    }
+  QuickstartOptions on(Supplier<DrbdHosts> others) {
+    return new QuickstartOptions(
+        clusters, groups, vms, vmStop, vmBoot, state, exit, twoClusters, others);
+  }
 
-    /** A group without boot order stops all its VMs at once, then boots all at once. */
-    Duration longestDelay() {
-        return vmStop.plus(vmBoot);
-    }
+  /** A group without boot order stops all its VMs at once, then boots all at once. */
+  Duration longestDelay() {
+    return vmStop.plus(vmBoot);
+  }
 }

@@ -35,186 +35,182 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 public final class TenantFleet implements AutoCloseable {
 
-    /** The namespaces on the workload clusters have the names of their deployments. */
-    private static final String PREFIX = "tenant-";
+  /** The namespaces on the workload clusters have the names of their deployments. */
+  private static final String PREFIX = "tenant-";
 
-    private static final int SITE_ID_LENGTH = 12;
+  private static final int SITE_ID_LENGTH = 12;
 
-    private final CleanupStack cleanup = new CleanupStack();
-    private final SettledDeployment original;
-    private final StateFolder state;
-    private final Path home;
-    private final ProgressPrinter progress = new ProgressPrinter(System.out);
-    private final Vertx vertx = Vertx.vertx();
-    private final List<Map<Role, KubernetesApiServer>> pairs = new ArrayList<>();
-    private final KubernetesApiServer quorum;
-    private final EmbeddedKafka kafka;
-    private final KafkaProducer<String, byte[]> agents;
-    private final Map<String, String> settings = new HashMap<>();
-    private final Map<Copy, KubernetesApiServer> atDrSite = new LinkedHashMap<>();
-    private volatile boolean primariesLost;
+  private final CleanupStack cleanup = new CleanupStack();
+  private final SettledDeployment original;
+  private final StateFolder state;
+  private final Path home;
+  private final ProgressPrinter progress = new ProgressPrinter(System.out);
+  private final Vertx vertx = Vertx.vertx();
+  private final List<Map<Role, KubernetesApiServer>> pairs = new ArrayList<>();
+  private final KubernetesApiServer quorum;
+  private final EmbeddedKafka kafka;
+  private final KafkaProducer<String, byte[]> agents;
+  private final Map<String, String> settings = new HashMap<>();
+  private final Map<Copy, KubernetesApiServer> atDrSite = new LinkedHashMap<>();
+  private volatile boolean primariesLost;
 
-    private TenantFleet(SettledDeployment original, Path folder, Path home, int copies, int pairs) {
-        this.original = original;
-        this.home = home;
-        this.state = cleanup.hold(StateFolder.take(folder));
-        cleanup.hold(() -> vertx.close().await(5, TimeUnit.SECONDS));
-        this.quorum = cluster(Role.QUORUM, "quorum");
-        for (int pair = 1; pair <= pairs; pair++) {
-            Map<Role, KubernetesApiServer> sites = new EnumMap<>(Role.class);
-            for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-                sites.put(role, cluster(role, role.cluster() + "-" + pair));
-            }
-            this.pairs.add(sites);
-        }
-        this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0));
-        this.agents =
-                cleanup.hold(
-                        new KafkaProducer<>(
-                                Map.copyOf(kafka.adminProperties()),
-                                new StringSerializer(),
-                                new ByteArraySerializer()));
-        Messaging messaging = new Messaging(kafka);
-        messaging.prepare(
-                IntStream.rangeClosed(1, copies)
-                        .mapToObj(n -> new Deployment(PREFIX + n, List.of(PREFIX + n)))
-                        .toList());
-        for (Map<Role, KubernetesApiServer> sites : this.pairs) {
-            sites.values().forEach(site -> kafka.createTopic(topic(site), true, 1));
-        }
-        IntStream.rangeClosed(1, copies).forEach(this::settle);
-        agents.flush();
-        startHeartbeats();
-        settings.putAll(messaging.controlPlaneEnvironment());
-        settings.put(
-                "SITE_RECOVERY_QUORUM_KUBECONFIG",
-                state.write(
-                                "control-plane.kubeconfig",
-                                quorum.kubeconfig("site-recovery", EmbeddedClusters.CONTROL_PLANE))
-                        .toString());
-        settings.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
-        settings.put("SITE_RECOVERY_MANY_DEPLOYMENTS", "true");
-        progress.log("%d deployments on %d pairs of clusters", copies, pairs);
+  private TenantFleet(SettledDeployment original, Path folder, Path home, int copies, int pairs) {
+    this.original = original;
+    this.home = home;
+    this.state = cleanup.hold(StateFolder.take(folder));
+    cleanup.hold(() -> vertx.close().await(5, TimeUnit.SECONDS));
+    this.quorum = cluster(Role.QUORUM, "quorum");
+    for (int pair = 1; pair <= pairs; pair++) {
+      Map<Role, KubernetesApiServer> sites = new EnumMap<>(Role.class);
+      for (Role role : List.of(Role.PRIMARY, Role.DR)) {
+        sites.put(role, cluster(role, role.cluster() + "-" + pair));
+      }
+      this.pairs.add(sites);
     }
-
-    public static TenantFleet of(
-            SettledDeployment original, Path folder, Path home, int copies, int pairs) {
-        return new TenantFleet(original, folder, home, copies, pairs);
+    this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0));
+    this.agents =
+        cleanup.hold(
+            new KafkaProducer<>(
+                Map.copyOf(kafka.adminProperties()),
+                new StringSerializer(),
+                new ByteArraySerializer()));
+    Messaging messaging = new Messaging(kafka);
+    messaging.prepare(
+        IntStream.rangeClosed(1, copies)
+            .mapToObj(n -> new Deployment(PREFIX + n, List.of(PREFIX + n)))
+            .toList());
+    for (Map<Role, KubernetesApiServer> sites : this.pairs) {
+      sites.values().forEach(site -> kafka.createTopic(topic(site), true, 1));
     }
+    IntStream.rangeClosed(1, copies).forEach(this::settle);
+    agents.flush();
+    startHeartbeats();
+    settings.putAll(messaging.controlPlaneEnvironment());
+    settings.put(
+        "SITE_RECOVERY_QUORUM_KUBECONFIG",
+        state
+            .write(
+                "control-plane.kubeconfig",
+                quorum.kubeconfig("site-recovery", EmbeddedClusters.CONTROL_PLANE))
+            .toString());
+    settings.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
+    settings.put("SITE_RECOVERY_MANY_DEPLOYMENTS", "true");
+    progress.log("%d deployments on %d pairs of clusters", copies, pairs);
+  }
 
-    /** Starts a control plane for these deployments. It runs until it is closed. */
-    public ServiceProcess controlPlane(String name) {
-        return cleanup.hold(
-                ProductProcesses.startControlPlane(home, settings, state, name, progress));
-    }
+  public static TenantFleet of(
+      SettledDeployment original, Path folder, Path home, int copies, int pairs) {
+    return new TenantFleet(original, folder, home, copies, pairs);
+  }
 
-    /** The kubeconfig of an administrator of the quorum cluster. */
-    public Path quorumKubeconfig() {
-        return state.write("admin.kubeconfig", quorum.kubeconfig("admin", "system:masters"));
-    }
+  /** Starts a control plane for these deployments. It runs until it is closed. */
+  public ServiceProcess controlPlane(String name) {
+    return cleanup.hold(ProductProcesses.startControlPlane(home, settings, state, name, progress));
+  }
 
-    /** Stops the API servers and the agents of all primary sites. The DR sites report the cut. */
-    public void losePrimarySites() {
-        primariesLost = true;
-        pairs.forEach(sites -> Objects.requireNonNull(sites.get(Role.PRIMARY)).stop());
-        atDrSite.forEach(
-                (copy, site) -> {
-                    for (SiteRecord template : original.states(Role.DR)) {
-                        SiteRecord word = copy.of(template);
-                        String cut = word.value().replace("\"Connected\"", "\"Connecting\"");
-                        emit(site, new SiteRecord(word.key(), cut, word.headers()));
-                    }
-                });
-    }
+  /** The kubeconfig of an administrator of the quorum cluster. */
+  public Path quorumKubeconfig() {
+    return state.write("admin.kubeconfig", quorum.kubeconfig("admin", "system:masters"));
+  }
 
-    /** Number of writes to all clusters until now. */
-    public long writes() {
-        return quorum.resourceVersion()
-                + pairs.stream()
-                        .flatMap(sites -> sites.values().stream())
-                        .mapToLong(KubernetesApiServer::resourceVersion)
-                        .sum();
-    }
+  /** Stops the API servers and the agents of all primary sites. The DR sites report the cut. */
+  public void losePrimarySites() {
+    primariesLost = true;
+    pairs.forEach(sites -> Objects.requireNonNull(sites.get(Role.PRIMARY)).stop());
+    atDrSite.forEach(
+        (copy, site) -> {
+          for (SiteRecord template : original.states(Role.DR)) {
+            SiteRecord word = copy.of(template);
+            String cut = word.value().replace("\"Connected\"", "\"Connecting\"");
+            emit(site, new SiteRecord(word.key(), cut, word.headers()));
+          }
+        });
+  }
 
-    private KubernetesApiServer cluster(Role role, String name) {
-        KubernetesApiServer server =
-                cleanup.hold(
-                        KubernetesApiServer.start(
-                                vertx,
-                                new KubernetesApiServer.Options(
-                                        name, state.subfolder("clusters/" + name), 0)));
-        original.shared(role).forEach(server::put);
-        return server;
-    }
+  /** Number of writes to all clusters until now. */
+  public long writes() {
+    return quorum.resourceVersion()
+        + pairs.stream()
+            .flatMap(sites -> sites.values().stream())
+            .mapToLong(KubernetesApiServer::resourceVersion)
+            .sum();
+  }
 
-    private void settle(int number) {
-        Map<Role, KubernetesApiServer> sites = pairs.get(number % pairs.size());
-        String name = PREFIX + number;
-        Map<Role, String> kubeSystem = new EnumMap<>(Role.class);
-        Map<Role, String> kubeconfigs = new EnumMap<>(Role.class);
-        kubeSystem.put(Role.QUORUM, quorum.kubeSystemUid());
-        sites.forEach(
-                (role, site) -> {
-                    kubeSystem.put(role, site.kubeSystemUid());
-                    String kubeconfig =
-                            site.kubeconfig(
-                                    "site-recovery:" + name, EmbeddedClusters.CONTROL_PLANE);
-                    kubeconfigs.put(
-                            role,
-                            Base64.getEncoder()
-                                    .encodeToString(kubeconfig.getBytes(StandardCharsets.UTF_8)));
-                });
-        Copy copy = new Copy(name, number, kubeSystem, kubeconfigs);
-        atDrSite.put(copy, Objects.requireNonNull(sites.get(Role.DR)));
-        sites.forEach(
-                (role, site) -> {
-                    original.own(role).forEach(object -> site.put(copy.of(object)));
-                    original.states(role).forEach(word -> emit(site, copy.of(word)));
-                });
-        // The label is set last, because it makes the namespace a deployment.
-        original.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
-    }
+  private KubernetesApiServer cluster(Role role, String name) {
+    KubernetesApiServer server =
+        cleanup.hold(
+            KubernetesApiServer.start(
+                vertx,
+                new KubernetesApiServer.Options(name, state.subfolder("clusters/" + name), 0)));
+    original.shared(role).forEach(server::put);
+    return server;
+  }
 
-    private void startHeartbeats() {
-        ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        cleanup.hold(clock::shutdownNow);
-        var _ =
-                clock.scheduleAtFixedRate(
-                        () -> pairs.forEach(this::sendHeartbeat), 0, 1, TimeUnit.SECONDS);
-    }
+  private void settle(int number) {
+    Map<Role, KubernetesApiServer> sites = pairs.get(number % pairs.size());
+    String name = PREFIX + number;
+    Map<Role, String> kubeSystem = new EnumMap<>(Role.class);
+    Map<Role, String> kubeconfigs = new EnumMap<>(Role.class);
+    kubeSystem.put(Role.QUORUM, quorum.kubeSystemUid());
+    sites.forEach(
+        (role, site) -> {
+          kubeSystem.put(role, site.kubeSystemUid());
+          String kubeconfig =
+              site.kubeconfig("site-recovery:" + name, EmbeddedClusters.CONTROL_PLANE);
+          kubeconfigs.put(
+              role,
+              Base64.getEncoder().encodeToString(kubeconfig.getBytes(StandardCharsets.UTF_8)));
+        });
+    Copy copy = new Copy(name, number, kubeSystem, kubeconfigs);
+    atDrSite.put(copy, Objects.requireNonNull(sites.get(Role.DR)));
+    sites.forEach(
+        (role, site) -> {
+          original.own(role).forEach(object -> site.put(copy.of(object)));
+          original.states(role).forEach(word -> emit(site, copy.of(word)));
+        });
+    // The label is set last, because it makes the namespace a deployment.
+    original.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
+  }
 
-    private void sendHeartbeat(Map<Role, KubernetesApiServer> sites) {
-        sites.forEach(
-                (role, site) -> {
-                    if (role == Role.DR || !primariesLost) {
-                        original.heartbeats(role).forEach(heartbeat -> emit(site, now(heartbeat)));
-                    }
-                });
-    }
+  private void startHeartbeats() {
+    ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    cleanup.hold(clock::shutdownNow);
+    var _ =
+        clock.scheduleAtFixedRate(() -> pairs.forEach(this::sendHeartbeat), 0, 1, TimeUnit.SECONDS);
+  }
 
-    private static SiteRecord now(SiteRecord heartbeat) {
-        ObjectNode value = Json.reread(heartbeat.value().getBytes(StandardCharsets.UTF_8));
-        value.put("observedAt", Instant.now().toString());
-        return new SiteRecord(heartbeat.key(), value.toString(), heartbeat.headers());
-    }
+  private void sendHeartbeat(Map<Role, KubernetesApiServer> sites) {
+    sites.forEach(
+        (role, site) -> {
+          if (role == Role.DR || !primariesLost) {
+            original.heartbeats(role).forEach(heartbeat -> emit(site, now(heartbeat)));
+          }
+        });
+  }
 
-    private void emit(KubernetesApiServer site, SiteRecord word) {
-        var _ =
-                agents.send(
-                        new ProducerRecord<>(
-                                topic(site),
-                                0,
-                                word.key(),
-                                word.value().getBytes(StandardCharsets.UTF_8),
-                                word.headers()));
-    }
+  private static SiteRecord now(SiteRecord heartbeat) {
+    ObjectNode value = Json.reread(heartbeat.value().getBytes(StandardCharsets.UTF_8));
+    value.put("observedAt", Instant.now().toString());
+    return new SiteRecord(heartbeat.key(), value.toString(), heartbeat.headers());
+  }
 
-    private static String topic(KubernetesApiServer site) {
-        return Topics.siteDrbd(site.kubeSystemUid().substring(0, SITE_ID_LENGTH));
-    }
+  private void emit(KubernetesApiServer site, SiteRecord word) {
+    var _ =
+        agents.send(
+            new ProducerRecord<>(
+                topic(site),
+                0,
+                word.key(),
+                word.value().getBytes(StandardCharsets.UTF_8),
+                word.headers()));
+  }
 
-    @Override
-    public void close() {
-        cleanup.close();
-    }
+  private static String topic(KubernetesApiServer site) {
+    return Topics.siteDrbd(site.kubeSystemUid().substring(0, SITE_ID_LENGTH));
+  }
+
+  @Override
+  public void close() {
+    cleanup.close();
+  }
 }

@@ -15,73 +15,71 @@ import java.util.Map;
  */
 record WebPage(String url, Path token, ServiceProcess process) {
 
-    static final String OPERATOR = "operator";
+  static final String OPERATOR = "operator";
 
-    /** An account that can do everything that the console offers. */
-    private static final String ADMIN = "admin";
+  /** An account that can do everything that the console offers. */
+  private static final String ADMIN = "admin";
 
-    /**
-     * Starts it.
-     *
-     * @param api address of the tenant-manager
-     * @param port that is free
-     */
-    static WebPage start(
-            Path home,
-            String api,
-            SiteApi quorum,
-            List<SiteApi> sites,
-            int port,
-            StateFolder state,
-            ProgressPrinter progress) {
-        PlatformAdmin.createAccount(quorum, OPERATOR);
-        Path token = state.write(OPERATOR + ".token", PlatformAdmin.token(quorum, OPERATOR));
-        PlatformAdmin.createAccount(quorum, ADMIN, PlatformAdmin.ADMINISTRATOR);
-        PlatformAdmin.createAccount(quorum, ADMIN, "tenant-admin");
-        state.write(ADMIN + ".token", PlatformAdmin.token(quorum, ADMIN));
-        ServiceProcess process =
-                ServiceProcess.start(
-                        home.resolve("bin/site-manager"),
-                        Map.of(
-                                "SITE_RECOVERY_API_URL",
-                                api,
-                                "SITE_RECOVERY_QUORUM_KUBECONFIG",
-                                quorum.kubeconfig().toString(),
-                                "SITE_RECOVERY_SITES",
-                                addresses(sites),
-                                "SITE_RECOVERY_HTTP_HOST",
-                                "127.0.0.1",
-                                ServiceProcess.PORT,
-                                String.valueOf(port)),
-                        state,
-                        "site-manager",
-                        progress);
-        String url = "http://127.0.0.1:" + port;
-        progress.log(
-                "Site Manager: process %d, console on %s, log %s",
-                process.pid(), url, state.shown("site-manager.log"));
-        return new WebPage(url, token, process);
+  /**
+   * Starts it.
+   *
+   * @param api address of the tenant-manager
+   * @param port that is free
+   */
+  static WebPage start(
+      Path home,
+      String api,
+      SiteApi quorum,
+      List<SiteApi> sites,
+      int port,
+      StateFolder state,
+      ProgressPrinter progress) {
+    PlatformAdmin.createAccount(quorum, OPERATOR);
+    Path token = state.write(OPERATOR + ".token", PlatformAdmin.token(quorum, OPERATOR));
+    PlatformAdmin.createAccount(quorum, ADMIN, PlatformAdmin.ADMINISTRATOR);
+    PlatformAdmin.createAccount(quorum, ADMIN, "tenant-admin");
+    state.write(ADMIN + ".token", PlatformAdmin.token(quorum, ADMIN));
+    ServiceProcess process =
+        ServiceProcess.start(
+            home.resolve("bin/site-manager"),
+            Map.of(
+                "SITE_RECOVERY_API_URL",
+                api,
+                "SITE_RECOVERY_QUORUM_KUBECONFIG",
+                quorum.kubeconfig().toString(),
+                "SITE_RECOVERY_SITES",
+                addresses(sites),
+                "SITE_RECOVERY_HTTP_HOST",
+                "127.0.0.1",
+                ServiceProcess.PORT,
+                String.valueOf(port)),
+            state,
+            "site-manager",
+            progress);
+    String url = "http://127.0.0.1:" + port;
+    progress.log(
+        "Site Manager: process %d, console on %s, log %s",
+        process.pid(), url, state.shown("site-manager.log"));
+    return new WebPage(url, token, process);
+  }
+
+  private static String addresses(List<SiteApi> sites) {
+    ArrayNode addresses = ResourceJson.mapper().createArrayNode();
+    for (SiteApi site : sites) {
+      Kubeconfig access = site.access();
+      addresses
+          .addObject()
+          .put("clusterId", site.uid())
+          .put("server", access.server().toString())
+          .put("certificateAuthority", access.certificateAuthority());
     }
+    return addresses.toString();
+  }
 
-    private static String addresses(List<SiteApi> sites) {
-        ArrayNode addresses = ResourceJson.mapper().createArrayNode();
-        for (SiteApi site : sites) {
-            Kubeconfig access = site.access();
-            addresses
-                    .addObject()
-                    .put("clusterId", site.uid())
-                    .put("server", access.server().toString())
-                    .put("certificateAuthority", access.certificateAuthority());
-        }
-        return addresses.toString();
-    }
-
-    /** Prints the console's URL and how to log in. */
-    void describe(ProgressPrinter progress) {
-        progress.line(
-                "  console      %s, log in with the token in %s", url, StateFolder.shown(token));
-        progress.line(
-                "               or, to also edit groups, plans and deployments, in %s.token",
-                ADMIN);
-    }
+  /** Prints the console's URL and how to log in. */
+  void describe(ProgressPrinter progress) {
+    progress.line("  console      %s, log in with the token in %s", url, StateFolder.shown(token));
+    progress.line(
+        "               or, to also edit groups, plans and deployments, in %s.token", ADMIN);
+  }
 }

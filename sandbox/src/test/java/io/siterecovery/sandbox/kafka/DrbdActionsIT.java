@@ -72,268 +72,260 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DrbdActionsIT {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String STATES = Topics.siteDrbd(AgentCluster.SITE);
-    private static final String ACTIONS = Topics.siteActions(AgentCluster.SITE);
-    private static final String HOME = "home";
-    private static final String DR = "dr";
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String STATES = Topics.siteDrbd(AgentCluster.SITE);
+  private static final String ACTIONS = Topics.siteActions(AgentCluster.SITE);
+  private static final String HOME = "home";
+  private static final String DR = "dr";
 
-    @TempDir static Path dir;
-    private static final List<DrbdAgent> agents = new ArrayList<>();
-    private static AgentCluster cluster;
-    private static DrbdWorld drbd;
-    private static SiteTopicReader topic;
+  @TempDir static Path dir;
+  private static final List<DrbdAgent> agents = new ArrayList<>();
+  private static AgentCluster cluster;
+  private static DrbdWorld drbd;
+  private static SiteTopicReader topic;
 
-    @BeforeAll
-    static void start() throws IOException {
-        cluster = new AgentCluster(dir);
-        cluster.installKubeVirt();
-        protect("shop", "prod");
-        protect("other", "rival");
-        drbd = DrbdWorld.start();
-        List.of(HOME, DR, "tie").forEach(node -> drbd.addNode(node, node));
-        volume("pvc-lost", "pvc-lost", List.of("tie"), Quorum.MAJORITY);
-        volume("imported", "pvc-split", List.of(), Quorum.OFF);
-        volume("pvc-frozen", "pvc-frozen", List.of("tie"), Quorum.MAJORITY);
-        cluster.kafka.createUser("agents", "secret");
-        cluster.kafka.allow("agents", named(STATES), READ, WRITE, DESCRIBE);
-        topic = new SiteTopicReader(cluster.kafka.adminProperties(), STATES);
-        for (String node : List.of(HOME, DR)) {
-            cluster.addNode(node);
-            AgentConfig config =
-                    new AgentConfig(
-                            node,
-                            AgentCluster.SITE,
-                            drbd.drbdsetupCommand(node, dir),
-                            cluster.kafka.clientProperties("agents", "secret"),
-                            Duration.ofMillis(200),
-                            Duration.ofMillis(500));
-            agents.add(new DrbdAgent(config.withActions(cluster.access(node))));
-            agents.getLast().start();
-        }
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = new AgentCluster(dir);
+    cluster.installKubeVirt();
+    protect("shop", "prod");
+    protect("other", "rival");
+    drbd = DrbdWorld.start();
+    List.of(HOME, DR, "tie").forEach(node -> drbd.addNode(node, node));
+    volume("pvc-lost", "pvc-lost", List.of("tie"), Quorum.MAJORITY);
+    volume("imported", "pvc-split", List.of(), Quorum.OFF);
+    volume("pvc-frozen", "pvc-frozen", List.of("tie"), Quorum.MAJORITY);
+    cluster.kafka.createUser("agents", "secret");
+    cluster.kafka.allow("agents", named(STATES), READ, WRITE, DESCRIBE);
+    topic = new SiteTopicReader(cluster.kafka.adminProperties(), STATES);
+    for (String node : List.of(HOME, DR)) {
+      cluster.addNode(node);
+      AgentConfig config =
+          new AgentConfig(
+              node,
+              AgentCluster.SITE,
+              drbd.drbdsetupCommand(node, dir),
+              cluster.kafka.clientProperties("agents", "secret"),
+              Duration.ofMillis(200),
+              Duration.ofMillis(500));
+      agents.add(new DrbdAgent(config.withActions(cluster.access(node))));
+      agents.getLast().start();
     }
+  }
 
-    @AfterAll
-    static void stop() {
-        agents.forEach(DrbdAgent::close);
-        topic.close();
-        drbd.close();
-        cluster.close();
+  @AfterAll
+  static void stop() {
+    agents.forEach(DrbdAgent::close);
+    topic.close();
+    drbd.close();
+    cluster.close();
+  }
+
+  @Test
+  @Order(1)
+  void agents_publish_states_without_access_and_act_once_they_have_it() {
+    awaitSupport(ActionSupport.NO_ACCESS);
+    state(DR, "pvc-lost", _ -> true);
+    cluster.kafka.createTopic(ACTIONS, false, 1);
+    cluster.kafka.allow("agents", named(ACTIONS), READ, DESCRIBE);
+    awaitSupport(ActionSupport.ENABLED);
+  }
+
+  @Test
+  @Order(2)
+  void only_the_owner_of_a_volume_regains_its_quorum() throws Exception {
+    drbd.cutLinks(List.of(HOME, "tie"), List.of(DR));
+    DrbdResourceState alone = state(DR, "pvc-lost", DrbdActionsIT::lacksQuorum);
+    Expected expected =
+        new Expected(alone.peers().stream().map(PeerRef::of).toList(), false, null, null);
+    // What the control plane sends for a tenant whose API server lies about its volumes.
+    for (String namespace : List.of("other", "shop")) {
+      assertThat(
+              result(send(REGAIN_QUORUM, alone, expected, "rival", namespace), REFUSED).message())
+          .contains("does not confirm that the volume belongs");
     }
+    assertThat(drbd.resources().wasForced("pvc-lost")).isFalse();
 
-    @Test
-    @Order(1)
-    void agents_publish_states_without_access_and_act_once_they_have_it() {
-        awaitSupport(ActionSupport.NO_ACCESS);
-        state(DR, "pvc-lost", _ -> true);
-        cluster.kafka.createTopic(ACTIONS, false, 1);
-        cluster.kafka.allow("agents", named(ACTIONS), READ, DESCRIBE);
-        awaitSupport(ActionSupport.ENABLED);
+    result(send(REGAIN_QUORUM, alone, expected, "prod", "shop"), SUCCEEDED);
+    state(DR, "pvc-lost", state -> !lacksQuorum(state) && state.role().is(Role.SECONDARY));
+    assertThat(drbd.open(DR, "pvc-lost")).isEmpty();
+  }
+
+  @Test
+  @Order(3)
+  void a_split_brain_is_repaired_with_the_published_generations() throws Exception {
+    for (String node : List.of(HOME, DR)) {
+      assertThat(drbd.open(node, "pvc-split")).isEmpty();
+      state(
+          node,
+          "pvc-split",
+          state -> generation(state).filter(Generation::hasOwnWrites).isPresent());
     }
+    drbd.close(HOME, "pvc-split");
+    drbd.healLink(HOME, DR);
+    DrbdResourceState winner =
+        state(DR, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
+    Generation kept = generation(winner).orElseThrow();
 
-    @Test
-    @Order(2)
-    void only_the_owner_of_a_volume_regains_its_quorum() throws Exception {
-        drbd.cutLinks(List.of(HOME, "tie"), List.of(DR));
-        DrbdResourceState alone = state(DR, "pvc-lost", DrbdActionsIT::lacksQuorum);
-        Expected expected =
-                new Expected(alone.peers().stream().map(PeerRef::of).toList(), false, null, null);
-        // What the control plane sends for a tenant whose API server lies about its volumes.
-        for (String namespace : List.of("other", "shop")) {
-            assertThat(
-                            result(
-                                            send(
-                                                    REGAIN_QUORUM,
-                                                    alone,
-                                                    expected,
-                                                    "rival",
-                                                    namespace),
-                                            REFUSED)
-                                    .message())
-                    .contains("does not confirm that the volume belongs");
-        }
-        assertThat(drbd.resources().wasForced("pvc-lost")).isFalse();
+    // The first StandAlone report may not count the last writes yet. The agent refuses its
+    // generation then, and publishes the current one.
+    AtomicReference<DrbdActionRequest> accepted = new AtomicReference<>();
+    await().atMost(TIMEOUT).untilAsserted(() -> accepted.set(startDiscard(kept)));
+    DrbdActionRequest discard = Objects.requireNonNull(accepted.get());
+    result(send(CONNECT, winner, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
+    result(discard, SUCCEEDED);
+    state(
+        HOME,
+        "pvc-split",
+        state -> peer(state).connection().is(CONNECTED) && generation(state).isEmpty());
+  }
 
-        result(send(REGAIN_QUORUM, alone, expected, "prod", "shop"), SUCCEEDED);
-        state(DR, "pvc-lost", state -> !lacksQuorum(state) && state.role().is(Role.SECONDARY));
-        assertThat(drbd.open(DR, "pvc-lost")).isEmpty();
+  @Test
+  @Order(4)
+  void a_frozen_source_is_released_through_a_topic_that_was_created_again() throws Exception {
+    drbd.healLink("tie", DR);
+    await().atMost(TIMEOUT).until(() -> drbd.open(HOME, "pvc-frozen").isEmpty());
+    drbd.cutLinks(List.of(HOME), List.of(DR, "tie"));
+    DrbdResourceState frozen =
+        state(HOME, "pvc-frozen", state -> state.suspended().contains("quorum"));
+    cluster.kafka.admin().deleteTopics(List.of(ACTIONS)).all().get();
+    awaitSupport(ActionSupport.NO_ACCESS);
+    cluster.kafka.createTopic(ACTIONS, false, 1);
+
+    result(send(RELEASE_FROZEN_SOURCE, frozen, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
+    assertThat(drbd.isFrozen(HOME, "pvc-frozen")).isFalse();
+  }
+
+  private static DrbdActionRequest startDiscard(Generation kept) throws Exception {
+    DrbdResourceState loser =
+        state(HOME, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
+    Generation discarded = generation(loser).orElseThrow();
+    assertThat(discarded.divergedFrom(kept)).isTrue();
+    DrbdActionRequest discard =
+        send(
+            DISCARD_DIVERGED_DATA,
+            loser,
+            new Expected(List.of(), false, discarded, kept),
+            "prod",
+            "shop");
+    result(discard, RUNNING);
+    return discard;
+  }
+
+  private static void protect(String namespace, String deployment) {
+    create("{apiVersion: v1, kind: Namespace, metadata: {name: %s}}".formatted(namespace));
+    create(
+        """
+        {apiVersion: kubevirt.io/v1, kind: VirtualMachine,
+         metadata: {name: vm, namespace: %s, annotations: {siterecovery.trilio.io/claim: %s/g/1/1}},
+         spec: {runStrategy: Halted, template: {spec: {domain: {devices: {}}}}}}
+        """
+            .formatted(namespace, deployment));
+  }
+
+  private static void volume(String name, String resource, List<String> diskless, Quorum quorum) {
+    drbd.resources()
+        .create(
+            new ResourceDefinition(
+                resource,
+                List.of(64L << 20),
+                List.of(HOME, DR),
+                diskless,
+                new Options(Protocol.C, quorum, OnNoQuorum.SUSPEND_IO)));
+    create(
+        """
+        {apiVersion: v1, kind: PersistentVolume, metadata: {name: %s},
+         spec: {accessModes: [ReadWriteMany], capacity: {storage: 64Mi}, claimRef: {namespace: shop, name: %1$s},
+                csi: {driver: linstor.csi.linbit.com, volumeHandle: %s}}}
+        """
+            .formatted(name, resource));
+  }
+
+  private static void create(String yaml) {
+    cluster.admin.resource("---\n" + yaml).create();
+  }
+
+  private static DrbdActionRequest send(
+      DrbdAction action,
+      DrbdResourceState on,
+      Expected expected,
+      String deployment,
+      String namespace)
+      throws Exception {
+    DrbdActionRequest request =
+        new DrbdActionRequest(
+            UUID.randomUUID().toString(),
+            Word.of(action),
+            on.node(),
+            on.resource(),
+            PeerRef.of(peer(on)),
+            on.incarnation(),
+            deployment,
+            namespace,
+            "g",
+            "uid",
+            1,
+            expected,
+            Instant.now(),
+            Instant.now().plus(TIMEOUT),
+            "jane");
+    try (var producer =
+        new KafkaProducer<>(
+            Map.<String, Object>copyOf(cluster.kafka.adminProperties()),
+            new StringSerializer(),
+            new ByteArraySerializer())) {
+      producer.send(new ProducerRecord<>(ACTIONS, request.key(), EventCodec.encode(request))).get();
     }
+    return request;
+  }
 
-    @Test
-    @Order(3)
-    void a_split_brain_is_repaired_with_the_published_generations() throws Exception {
-        for (String node : List.of(HOME, DR)) {
-            assertThat(drbd.open(node, "pvc-split")).isEmpty();
-            state(
-                    node,
-                    "pvc-split",
-                    state -> generation(state).filter(Generation::hasOwnWrites).isPresent());
-        }
-        drbd.close(HOME, "pvc-split");
-        drbd.healLink(HOME, DR);
-        DrbdResourceState winner =
-                state(DR, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
-        Generation kept = generation(winner).orElseThrow();
-
-        // The first StandAlone report may not count the last writes yet. The agent refuses its
-        // generation then, and publishes the current one.
-        AtomicReference<DrbdActionRequest> accepted = new AtomicReference<>();
-        await().atMost(TIMEOUT).untilAsserted(() -> accepted.set(startDiscard(kept)));
-        DrbdActionRequest discard = Objects.requireNonNull(accepted.get());
-        result(send(CONNECT, winner, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
-        result(discard, SUCCEEDED);
+  private static DrbdActionResult result(DrbdActionRequest request, ActionOutcome outcome) {
+    DrbdResourceState answered =
         state(
-                HOME,
-                "pvc-split",
-                state -> peer(state).connection().is(CONNECTED) && generation(state).isEmpty());
-    }
+            request.node(),
+            request.resource(),
+            state ->
+                state.lastAction() != null
+                    && state.lastAction().id().equals(request.id())
+                    && (outcome == RUNNING || !state.lastAction().outcome().is(RUNNING)));
+    DrbdActionResult result = Objects.requireNonNull(answered.lastAction());
+    assertThat(result.outcome()).as(result.message()).isEqualTo(Word.of(outcome));
+    return result;
+  }
 
-    @Test
-    @Order(4)
-    void a_frozen_source_is_released_through_a_topic_that_was_created_again() throws Exception {
-        drbd.healLink("tie", DR);
-        await().atMost(TIMEOUT).until(() -> drbd.open(HOME, "pvc-frozen").isEmpty());
-        drbd.cutLinks(List.of(HOME), List.of(DR, "tie"));
-        DrbdResourceState frozen =
-                state(HOME, "pvc-frozen", state -> state.suspended().contains("quorum"));
-        cluster.kafka.admin().deleteTopics(List.of(ACTIONS)).all().get();
-        awaitSupport(ActionSupport.NO_ACCESS);
-        cluster.kafka.createTopic(ACTIONS, false, 1);
+  private static DrbdResourceState state(
+      String node, String resource, Predicate<DrbdResourceState> test) {
+    return await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> topic.last(node + "/" + resource).flatMap(Seen::state),
+            state -> state.filter(test).isPresent())
+        .orElseThrow();
+  }
 
-        result(send(RELEASE_FROZEN_SOURCE, frozen, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
-        assertThat(drbd.isFrozen(HOME, "pvc-frozen")).isFalse();
+  private static void awaitSupport(ActionSupport support) {
+    for (String node : List.of(HOME, DR)) {
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> topic.last(node).flatMap(Seen::heartbeat).map(AgentBeat::actions),
+              Optional.of(Word.of(support))::equals);
     }
+  }
 
-    private static DrbdActionRequest startDiscard(Generation kept) throws Exception {
-        DrbdResourceState loser =
-                state(HOME, "pvc-split", state -> peer(state).connection().is(STAND_ALONE));
-        Generation discarded = generation(loser).orElseThrow();
-        assertThat(discarded.divergedFrom(kept)).isTrue();
-        DrbdActionRequest discard =
-                send(
-                        DISCARD_DIVERGED_DATA,
-                        loser,
-                        new Expected(List.of(), false, discarded, kept),
-                        "prod",
-                        "shop");
-        result(discard, RUNNING);
-        return discard;
-    }
+  private static boolean lacksQuorum(DrbdResourceState state) {
+    return Boolean.FALSE.equals(state.volumes().getFirst().quorum());
+  }
 
-    private static void protect(String namespace, String deployment) {
-        create("{apiVersion: v1, kind: Namespace, metadata: {name: %s}}".formatted(namespace));
-        create(
-                """
-                {apiVersion: kubevirt.io/v1, kind: VirtualMachine,
-                 metadata: {name: vm, namespace: %s, annotations: {siterecovery.trilio.io/claim: %s/g/1/1}},
-                 spec: {runStrategy: Halted, template: {spec: {domain: {devices: {}}}}}}
-                """
-                        .formatted(namespace, deployment));
-    }
+  private static Peer peer(DrbdResourceState state) {
+    return state.peers().getFirst();
+  }
 
-    private static void volume(String name, String resource, List<String> diskless, Quorum quorum) {
-        drbd.resources()
-                .create(
-                        new ResourceDefinition(
-                                resource,
-                                List.of(64L << 20),
-                                List.of(HOME, DR),
-                                diskless,
-                                new Options(Protocol.C, quorum, OnNoQuorum.SUSPEND_IO)));
-        create(
-                """
-                {apiVersion: v1, kind: PersistentVolume, metadata: {name: %s},
-                 spec: {accessModes: [ReadWriteMany], capacity: {storage: 64Mi}, claimRef: {namespace: shop, name: %1$s},
-                        csi: {driver: linstor.csi.linbit.com, volumeHandle: %s}}}
-                """
-                        .formatted(name, resource));
-    }
+  private static Optional<Generation> generation(DrbdResourceState state) {
+    return Optional.ofNullable(peer(state).volumes().getFirst().generation());
+  }
 
-    private static void create(String yaml) {
-        cluster.admin.resource("---\n" + yaml).create();
-    }
-
-    private static DrbdActionRequest send(
-            DrbdAction action,
-            DrbdResourceState on,
-            Expected expected,
-            String deployment,
-            String namespace)
-            throws Exception {
-        DrbdActionRequest request =
-                new DrbdActionRequest(
-                        UUID.randomUUID().toString(),
-                        Word.of(action),
-                        on.node(),
-                        on.resource(),
-                        PeerRef.of(peer(on)),
-                        on.incarnation(),
-                        deployment,
-                        namespace,
-                        "g",
-                        "uid",
-                        1,
-                        expected,
-                        Instant.now(),
-                        Instant.now().plus(TIMEOUT),
-                        "jane");
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.<String, Object>copyOf(cluster.kafka.adminProperties()),
-                        new StringSerializer(),
-                        new ByteArraySerializer())) {
-            producer.send(new ProducerRecord<>(ACTIONS, request.key(), EventCodec.encode(request)))
-                    .get();
-        }
-        return request;
-    }
-
-    private static DrbdActionResult result(DrbdActionRequest request, ActionOutcome outcome) {
-        DrbdResourceState answered =
-                state(
-                        request.node(),
-                        request.resource(),
-                        state ->
-                                state.lastAction() != null
-                                        && state.lastAction().id().equals(request.id())
-                                        && (outcome == RUNNING
-                                                || !state.lastAction().outcome().is(RUNNING)));
-        DrbdActionResult result = Objects.requireNonNull(answered.lastAction());
-        assertThat(result.outcome()).as(result.message()).isEqualTo(Word.of(outcome));
-        return result;
-    }
-
-    private static DrbdResourceState state(
-            String node, String resource, Predicate<DrbdResourceState> test) {
-        return await().atMost(TIMEOUT)
-                .until(
-                        () -> topic.last(node + "/" + resource).flatMap(Seen::state),
-                        state -> state.filter(test).isPresent())
-                .orElseThrow();
-    }
-
-    private static void awaitSupport(ActionSupport support) {
-        for (String node : List.of(HOME, DR)) {
-            await().atMost(TIMEOUT)
-                    .until(
-                            () -> topic.last(node).flatMap(Seen::heartbeat).map(AgentBeat::actions),
-                            Optional.of(Word.of(support))::equals);
-        }
-    }
-
-    private static boolean lacksQuorum(DrbdResourceState state) {
-        return Boolean.FALSE.equals(state.volumes().getFirst().quorum());
-    }
-
-    private static Peer peer(DrbdResourceState state) {
-        return state.peers().getFirst();
-    }
-
-    private static Optional<Generation> generation(DrbdResourceState state) {
-        return Optional.ofNullable(peer(state).volumes().getFirst().generation());
-    }
-
-    private static ResourcePattern named(String topic) {
-        return new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
-    }
+  private static ResourcePattern named(String topic) {
+    return new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
+  }
 }

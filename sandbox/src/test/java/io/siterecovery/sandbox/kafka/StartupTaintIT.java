@@ -36,288 +36,286 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the start-up taint with an agent and its cluster's API server. */
 class StartupTaintIT {
 
-    private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
-    private static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
-    private static final String RELEASE = "siterecovery.trilio.io/drbd-release";
-    private static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration LONG = Duration.ofMinutes(2);
+  private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
+  private static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
+  private static final String RELEASE = "siterecovery.trilio.io/drbd-release";
+  private static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofMinutes(2);
 
-    /** Leaves a starting agent enough time to read DRBD's state. */
-    private static final Duration SHORT = Duration.ofSeconds(8);
+  /** Leaves a starting agent enough time to read DRBD's state. */
+  private static final Duration SHORT = Duration.ofSeconds(8);
 
-    private static final String PEER = " name:r0 peer-node-id:1 conn-name:bravo";
-    private static final String CONNECTED = PEER + " connection:Connected role:Secondary";
-    private static final String CONNECTING = PEER + " connection:Connecting role:Unknown";
+  private static final String PEER = " name:r0 peer-node-id:1 conn-name:bravo";
+  private static final String CONNECTED = PEER + " connection:Connected role:Secondary";
+  private static final String CONNECTING = PEER + " connection:Connecting role:Unknown";
 
-    @TempDir private static Path shared;
-    private static AgentCluster cluster;
-    private static KubernetesClient admin;
+  @TempDir private static Path shared;
+  private static AgentCluster cluster;
+  private static KubernetesClient admin;
 
-    @TempDir private Path child;
-    private String name;
-    private String boot = "first";
-    private KubernetesAccess access;
-    private Optional<DrbdAgent> agent = Optional.empty();
+  @TempDir private Path child;
+  private String name;
+  private String boot = "first";
+  private KubernetesAccess access;
+  private Optional<DrbdAgent> agent = Optional.empty();
 
-    @BeforeAll
-    static void serve() throws IOException {
-        cluster = new AgentCluster(shared);
-        admin = cluster.admin;
-        cluster.addNode("bravo");
-        try (var crd =
-                Files.newInputStream(Path.of("../resource-model/crds/protection-group-crd.yaml"))) {
-            admin.load(crd).create();
-        }
+  @BeforeAll
+  static void serve() throws IOException {
+    cluster = new AgentCluster(shared);
+    admin = cluster.admin;
+    cluster.addNode("bravo");
+    try (var crd =
+        Files.newInputStream(Path.of("../resource-model/crds/protection-group-crd.yaml"))) {
+      admin.load(crd).create();
     }
+  }
 
-    @AfterAll
-    static void end() {
-        cluster.close();
+  @AfterAll
+  static void end() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void node(TestInfo test) throws IOException {
+    name = "n" + Integer.toHexString(test.getDisplayName().hashCode());
+    cluster.addNode(name);
+    access = cluster.access(name);
+    Files.createFile(child.resolve("live"));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.faults().clear();
+    agent.ifPresent(DrbdAgent::close);
+    assertThat(taints()).as("taints of others").contains("drbd.linbit.com/lost-quorum");
+  }
+
+  @Test
+  void it_is_set_before_the_stream_is_read_and_removed_when_all_is_connected() throws IOException {
+    dump("Secondary", CONNECTING);
+    start(LONG);
+    await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
+    assertThat(taints()).contains(NOT_READY);
+    emit("change connection" + CONNECTED);
+    awaitTainted(false);
+    assertThat(events()).isEmpty();
+  }
+
+  @Test
+  void a_slow_first_attempt_succeeds_before_the_stream_and_kafka_start() throws Exception {
+    dump("Secondary", CONNECTING);
+    // Longer than the agent waits for any later call.
+    Fault slow = new Fault.Latency(Duration.ofSeconds(6));
+    cluster.faults().add(new Faults.Match("patch", "nodes"), slow);
+    long before = cluster.records();
+    start(LONG);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> Files.exists(child.resolve("commands")) || cluster.records() > before);
+    assertThat(taints()).contains(NOT_READY);
+  }
+
+  @Test
+  void it_is_removed_at_the_limit_with_a_warning_that_names_the_resources() throws IOException {
+    dump("Secondary", CONNECTING);
+    start(SHORT);
+    awaitTainted(true);
+    awaitTainted(false);
+    await().atMost(TIMEOUT).until(() -> !events().isEmpty());
+    Event warning = events().getFirst();
+    assertThat(warning.getType()).isEqualTo("Warning");
+    assertThat(warning.getMessage()).contains("r0 (bravo is Connecting)");
+  }
+
+  @Test
+  void a_former_primary_that_meets_no_peer_keeps_the_node_tainted_until_a_user_releases_it()
+      throws IOException {
+    dump("Primary", CONNECTED);
+    start(LONG);
+    awaitTainted(false);
+    await().atMost(TIMEOUT).until(() -> "r0".equals(annotation(PRIMARIES)));
+    // A power failure, so the agent never sees a demotion.
+    agent.ifPresent(DrbdAgent::close);
+    dump("Secondary", CONNECTING);
+    start(SHORT);
+    awaitTainted(true);
+    await().atMost(TIMEOUT).until(() -> !events().isEmpty());
+    assertThat(taints()).contains(NOT_READY);
+    String command = "kubectl annotate node " + name + " siterecovery.trilio.io/drbd-release=r0";
+    assertThat(events().getFirst().getMessage()).contains(command);
+
+    annotate("siterecovery.trilio.io/drbd-release", "r0");
+    awaitTainted(false);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> annotation("siterecovery.trilio.io/drbd-release").isEmpty());
+    assertThat(annotation(PRIMARIES)).isEmpty();
+  }
+
+  @Test
+  void a_former_primary_whose_only_peer_is_at_the_other_site_opens_at_the_limit()
+      throws IOException {
+    remember("r0");
+    dump("Secondary", CONNECTING.replace("bravo", "far"));
+    start(SHORT);
+    await().atMost(TIMEOUT).until(() -> !events().isEmpty());
+    assertThat(events().getFirst().getMessage())
+        .contains("Removed taint", "r0 (far is Connecting)");
+    awaitTainted(false);
+  }
+
+  private void remember(String resources) {
+    annotate(PRIMARIES, resources);
+  }
+
+  @Test
+  void it_is_right_after_a_crash_and_while_others_write_the_node_too() throws IOException {
+    // The taint remains from a crash. An old release must not remove it.
+    admin
+        .nodes()
+        .withName(name)
+        .edit(
+            node ->
+                new NodeBuilder(node)
+                    .editMetadata()
+                    .addToAnnotations(PRIMARIES, "r0")
+                    .addToAnnotations("siterecovery.trilio.io/drbd-release", "r0")
+                    .endMetadata()
+                    .editSpec()
+                    .addNewTaint("NoSchedule", NOT_READY, null, null)
+                    .endSpec()
+                    .build());
+    dump("Secondary", CONNECTING);
+    start(SHORT);
+    for (int i = 0; i < 30; i++) {
+      annotate("others", String.valueOf(i));
     }
-
-    @BeforeEach
-    void node(TestInfo test) throws IOException {
-        name = "n" + Integer.toHexString(test.getDisplayName().hashCode());
-        cluster.addNode(name);
-        access = cluster.access(name);
-        Files.createFile(child.resolve("live"));
+    await().atMost(TIMEOUT).until(() -> !events().isEmpty());
+    assertThat(taints()).containsOnlyOnce(NOT_READY);
+    emit("change connection" + CONNECTED);
+    for (int i = 0; i < 30; i++) {
+      annotate("others", String.valueOf(i));
     }
+    awaitTainted(false);
+    assertThat(annotation("others")).isEqualTo("29");
+  }
 
-    @AfterEach
-    void stop() {
-        cluster.faults().clear();
-        agent.ifPresent(DrbdAgent::close);
-        assertThat(taints()).as("taints of others").contains("drbd.linbit.com/lost-quorum");
-    }
+  @Test
+  void the_manifests_let_an_agent_write_its_own_node_only() throws IOException {
+    dump("Secondary", CONNECTING);
+    String foreign = "foreign-" + name;
+    cluster.addNode(foreign);
+    access = cluster.access(foreign);
+    start(LONG);
+    await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
+    assertThat(taints()).doesNotContain(NOT_READY);
+  }
 
-    @Test
-    void it_is_set_before_the_stream_is_read_and_removed_when_all_is_connected()
-            throws IOException {
-        dump("Secondary", CONNECTING);
-        start(LONG);
-        await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
-        assertThat(taints()).contains(NOT_READY);
-        emit("change connection" + CONNECTED);
-        awaitTainted(false);
-        assertThat(events()).isEmpty();
-    }
+  @Test
+  void after_a_reboot_it_replaces_a_start_guard_that_is_not_enforced() throws IOException {
+    Files.writeString(child.resolve("dump"), "exists -\n");
+    start(Duration.ofSeconds(1));
+    await().atMost(TIMEOUT).until(() -> "first".equals(annotation(OPENED_BOOT)));
 
-    @Test
-    void a_slow_first_attempt_succeeds_before_the_stream_and_kafka_start() throws Exception {
-        dump("Secondary", CONNECTING);
-        // Longer than the agent waits for any later call.
-        Fault slow = new Fault.Latency(Duration.ofSeconds(6));
-        cluster.faults().add(new Faults.Match("patch", "nodes"), slow);
-        long before = cluster.records();
-        start(LONG);
-        await().atMost(TIMEOUT)
-                .until(() -> Files.exists(child.resolve("commands")) || cluster.records() > before);
-        assertThat(taints()).contains(NOT_READY);
-    }
+    guard(false, "first");
+    reboot("second");
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> events().stream().anyMatch(e -> e.getReason().equals("ActiveSiteUnconfirmed")));
+    assertThat(taints()).contains(NOT_READY);
+    guard(false, "second");
+    await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
 
-    @Test
-    void it_is_removed_at_the_limit_with_a_warning_that_names_the_resources() throws IOException {
-        dump("Secondary", CONNECTING);
-        start(SHORT);
-        awaitTainted(true);
-        awaitTainted(false);
-        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
-        Event warning = events().getFirst();
-        assertThat(warning.getType()).isEqualTo("Warning");
-        assertThat(warning.getMessage()).contains("r0 (bravo is Connecting)");
-    }
+    reboot("third");
+    awaitTainted(true);
+    annotate(RELEASE, "*");
+    await().atMost(TIMEOUT).until(() -> "third".equals(annotation(OPENED_BOOT)));
+    assertThat(annotation(RELEASE)).as("what the policy accepts").isEqualTo("third");
 
-    @Test
-    void a_former_primary_that_meets_no_peer_keeps_the_node_tainted_until_a_user_releases_it()
-            throws IOException {
-        dump("Primary", CONNECTED);
-        start(LONG);
-        awaitTainted(false);
-        await().atMost(TIMEOUT).until(() -> "r0".equals(annotation(PRIMARIES)));
-        // A power failure, so the agent never sees a demotion.
-        agent.ifPresent(DrbdAgent::close);
-        dump("Secondary", CONNECTING);
-        start(SHORT);
-        awaitTainted(true);
-        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
-        assertThat(taints()).contains(NOT_READY);
-        String command =
-                "kubectl annotate node " + name + " siterecovery.trilio.io/drbd-release=r0";
-        assertThat(events().getFirst().getMessage()).contains(command);
+    guard(true, "second");
+    reboot("fourth");
+    await().atMost(TIMEOUT).until(() -> "fourth".equals(annotation(OPENED_BOOT)));
+    assertThat(annotation(RELEASE)).as("a release lasts for one boot").isEmpty();
+    assertThat(taints()).doesNotContain(NOT_READY);
+  }
 
-        annotate("siterecovery.trilio.io/drbd-release", "r0");
-        awaitTainted(false);
-        await().atMost(TIMEOUT)
-                .until(() -> annotation("siterecovery.trilio.io/drbd-release").isEmpty());
-        assertThat(annotation(PRIMARIES)).isEmpty();
-    }
+  private static void guard(boolean enforced, String releasedBoot) {
+    StartGuard guard = new StartGuard(enforced, Set.of("db"), Set.of(releasedBoot), Set.of());
+    admin
+        .namespaces()
+        .withName("default")
+        .patch(PatchContext.of(PatchType.JSON_MERGE), guard.patch("prod").toString());
+  }
 
-    @Test
-    void a_former_primary_whose_only_peer_is_at_the_other_site_opens_at_the_limit()
-            throws IOException {
-        remember("r0");
-        dump("Secondary", CONNECTING.replace("bravo", "far"));
-        start(SHORT);
-        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
-        assertThat(events().getFirst().getMessage())
-                .contains("Removed taint", "r0 (far is Connecting)");
-        awaitTainted(false);
-    }
+  private void reboot(String id) {
+    agent.ifPresent(DrbdAgent::close);
+    boot = id;
+    start(Duration.ofSeconds(1));
+  }
 
-    private void remember(String resources) {
-        annotate(PRIMARIES, resources);
-    }
+  private void start(Duration limit) {
+    DrbdAgent starting =
+        new DrbdAgent(
+            new AgentConfig(
+                    name,
+                    AgentCluster.SITE,
+                    List.of(
+                        "bash",
+                        "../drbd-agent/src/test/resources/events2-player.sh",
+                        child.toString()),
+                    cluster.kafka.adminProperties())
+                .in(access, limit, AgentConfig.GONE_AFTER)
+                .inBoot(boot));
+    agent = Optional.of(starting);
+    starting.start();
+  }
 
-    @Test
-    void it_is_right_after_a_crash_and_while_others_write_the_node_too() throws IOException {
-        // The taint remains from a crash. An old release must not remove it.
-        admin.nodes()
-                .withName(name)
-                .edit(
-                        node ->
-                                new NodeBuilder(node)
-                                        .editMetadata()
-                                        .addToAnnotations(PRIMARIES, "r0")
-                                        .addToAnnotations(
-                                                "siterecovery.trilio.io/drbd-release", "r0")
-                                        .endMetadata()
-                                        .editSpec()
-                                        .addNewTaint("NoSchedule", NOT_READY, null, null)
-                                        .endSpec()
-                                        .build());
-        dump("Secondary", CONNECTING);
-        start(SHORT);
-        for (int i = 0; i < 30; i++) {
-            annotate("others", String.valueOf(i));
-        }
-        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
-        assertThat(taints()).containsOnlyOnce(NOT_READY);
-        emit("change connection" + CONNECTED);
-        for (int i = 0; i < 30; i++) {
-            annotate("others", String.valueOf(i));
-        }
-        awaitTainted(false);
-        assertThat(annotation("others")).isEqualTo("29");
-    }
+  private void dump(String role, String connection) throws IOException {
+    Files.writeString(child.resolve("live"), "");
+    Files.write(
+        child.resolve("dump"),
+        List.of(
+            "exists resource name:r0 role:" + role,
+            "exists connection" + connection,
+            "exists device name:r0 volume:0 disk:UpToDate",
+            "exists -"));
+  }
 
-    @Test
-    void the_manifests_let_an_agent_write_its_own_node_only() throws IOException {
-        dump("Secondary", CONNECTING);
-        String foreign = "foreign-" + name;
-        cluster.addNode(foreign);
-        access = cluster.access(foreign);
-        start(LONG);
-        await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
-        assertThat(taints()).doesNotContain(NOT_READY);
-    }
+  private void emit(String line) throws IOException {
+    Files.writeString(child.resolve("live"), line + "\n", StandardOpenOption.APPEND);
+  }
 
-    @Test
-    void after_a_reboot_it_replaces_a_start_guard_that_is_not_enforced() throws IOException {
-        Files.writeString(child.resolve("dump"), "exists -\n");
-        start(Duration.ofSeconds(1));
-        await().atMost(TIMEOUT).until(() -> "first".equals(annotation(OPENED_BOOT)));
+  private void awaitTainted(boolean tainted) {
+    await().atMost(TIMEOUT).until(() -> taints().contains(NOT_READY) == tainted);
+  }
 
-        guard(false, "first");
-        reboot("second");
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                events().stream()
-                                        .anyMatch(
-                                                e ->
-                                                        e.getReason()
-                                                                .equals("ActiveSiteUnconfirmed")));
-        assertThat(taints()).contains(NOT_READY);
-        guard(false, "second");
-        await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
+  private Node node() {
+    return admin.nodes().withName(name).get();
+  }
 
-        reboot("third");
-        awaitTainted(true);
-        annotate(RELEASE, "*");
-        await().atMost(TIMEOUT).until(() -> "third".equals(annotation(OPENED_BOOT)));
-        assertThat(annotation(RELEASE)).as("what the policy accepts").isEqualTo("third");
+  private List<String> taints() {
+    return node().getSpec().getTaints().stream().map(Taint::getKey).toList();
+  }
 
-        guard(true, "second");
-        reboot("fourth");
-        await().atMost(TIMEOUT).until(() -> "fourth".equals(annotation(OPENED_BOOT)));
-        assertThat(annotation(RELEASE)).as("a release lasts for one boot").isEmpty();
-        assertThat(taints()).doesNotContain(NOT_READY);
-    }
+  private String annotation(String key) {
+    Map<String, String> annotations = node().getMetadata().getAnnotations();
+    return annotations == null ? "" : annotations.getOrDefault(key, "");
+  }
 
-    private static void guard(boolean enforced, String releasedBoot) {
-        StartGuard guard = new StartGuard(enforced, Set.of("db"), Set.of(releasedBoot), Set.of());
-        admin.namespaces()
-                .withName("default")
-                .patch(PatchContext.of(PatchType.JSON_MERGE), guard.patch("prod").toString());
-    }
+  private void annotate(String key, String value) {
+    admin
+        .nodes()
+        .withName(name)
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(key, value));
+  }
 
-    private void reboot(String id) {
-        agent.ifPresent(DrbdAgent::close);
-        boot = id;
-        start(Duration.ofSeconds(1));
-    }
-
-    private void start(Duration limit) {
-        DrbdAgent starting =
-                new DrbdAgent(
-                        new AgentConfig(
-                                        name,
-                                        AgentCluster.SITE,
-                                        List.of(
-                                                "bash",
-                                                "../drbd-agent/src/test/resources/events2-player.sh",
-                                                child.toString()),
-                                        cluster.kafka.adminProperties())
-                                .in(access, limit, AgentConfig.GONE_AFTER)
-                                .inBoot(boot));
-        agent = Optional.of(starting);
-        starting.start();
-    }
-
-    private void dump(String role, String connection) throws IOException {
-        Files.writeString(child.resolve("live"), "");
-        Files.write(
-                child.resolve("dump"),
-                List.of(
-                        "exists resource name:r0 role:" + role,
-                        "exists connection" + connection,
-                        "exists device name:r0 volume:0 disk:UpToDate",
-                        "exists -"));
-    }
-
-    private void emit(String line) throws IOException {
-        Files.writeString(child.resolve("live"), line + "\n", StandardOpenOption.APPEND);
-    }
-
-    private void awaitTainted(boolean tainted) {
-        await().atMost(TIMEOUT).until(() -> taints().contains(NOT_READY) == tainted);
-    }
-
-    private Node node() {
-        return admin.nodes().withName(name).get();
-    }
-
-    private List<String> taints() {
-        return node().getSpec().getTaints().stream().map(Taint::getKey).toList();
-    }
-
-    private String annotation(String key) {
-        Map<String, String> annotations = node().getMetadata().getAnnotations();
-        return annotations == null ? "" : annotations.getOrDefault(key, "");
-    }
-
-    private void annotate(String key, String value) {
-        admin.nodes()
-                .withName(name)
-                .patch(
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(key, value));
-    }
-
-    private List<Event> events() {
-        return admin.v1().events().inNamespace("default").list().getItems().stream()
-                .filter(event -> name.equals(event.getInvolvedObject().getName()))
-                .toList();
-    }
+  private List<Event> events() {
+    return admin.v1().events().inNamespace("default").list().getItems().stream()
+        .filter(event -> name.equals(event.getInvolvedObject().getName()))
+        .toList();
+  }
 }

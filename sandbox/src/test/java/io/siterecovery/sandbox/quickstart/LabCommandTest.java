@@ -11,21 +11,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LabCommandTest {
 
-    @ParameterizedTest
-    @ValueSource(strings = {"quickstart", "operator"})
-    void without_the_files_it_says_where_to_get_them_and_starts_nothing(
-            String command, @TempDir Path folder) {
-        var errors = new StringWriter();
-        Path state = folder.resolve("state");
+  @ParameterizedTest
+  @ValueSource(strings = {"quickstart", "operator"})
+  void without_the_files_it_says_where_to_get_them_and_starts_nothing(
+      String command, @TempDir Path folder) {
+    var errors = new StringWriter();
+    Path state = folder.resolve("state");
 
-        int exitCode =
-                LabCommand.commandLine()
-                        .setErr(new PrintWriter(errors, true))
-                        .execute(command, "--files=" + folder, "--state=" + state);
+    int exitCode =
+        LabCommand.commandLine()
+            .setErr(new PrintWriter(errors, true))
+            .execute(command, "--files=" + folder, "--state=" + state);
 
-        assertThat(exitCode).isEqualTo(2);
-        assertThat(errors.toString())
-                .contains("lacks vmlinuz, bin/busybox", "https://linbit.com/drbd/");
-        assertThat(state).doesNotExist();
-    }
+    assertThat(exitCode).isEqualTo(2);
+    assertThat(errors.toString())
+        .contains("lacks vmlinuz, bin/busybox", "https://linbit.com/drbd/");
+    assertThat(state).doesNotExist();
+  }
 }

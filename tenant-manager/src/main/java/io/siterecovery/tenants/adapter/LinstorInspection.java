@@ -23,87 +23,84 @@ import java.util.stream.Stream;
 /** Reads how LINSTOR is installed on a cluster. Blocks, so call it on a virtual-thread context. */
 public final class LinstorInspection {
 
-    private static final String COMPONENT = "app.kubernetes.io/component";
-    private static final String AFFINITY_CONTROLLER = "linstor-affinity-controller";
+  private static final String COMPONENT = "app.kubernetes.io/component";
+  private static final String AFFINITY_CONTROLLER = "linstor-affinity-controller";
 
-    /** Selects the LINSTOR controller under both current and older Piraeus operator labels. */
-    private static final String CONTROLLER =
-            COMPONENT + " in (linstor-controller, piraeus-controller)";
+  /** Selects the LINSTOR controller under both current and older Piraeus operator labels. */
+  private static final String CONTROLLER =
+      COMPONENT + " in (linstor-controller, piraeus-controller)";
 
-    /**
-     * @param groups the API groups that the cluster serves
-     */
-    static Linstor ofSite(
-            KubernetesCluster cluster, Set<String> groups, List<JsonNode> storageClasses) {
-        List<LinstorClass> classes =
-                storageClasses.stream().map(LinstorClass::of).flatMap(Optional::stream).toList();
-        if (classes.isEmpty()) {
-            return Linstor.UNKNOWN;
-        }
-        var controllers = pods(cluster, Selector.labels(CONTROLLER).metadata());
-        var satellitePods = pods(cluster, Selector.labels(COMPONENT + "=linstor-satellite"));
-        // Piraeus and the controller's own chart use different labels.
-        var affinity =
-                Stream.of(COMPONENT, "app.kubernetes.io/name")
-                        .map(label -> Selector.labels(label + "=" + AFFINITY_CONTROLLER))
-                        .map(selector -> pods(cluster, selector.metadata()))
-                        .toList();
-        var nodes = list(cluster, ResourceKind.NODE, Selector.METADATA).otherwise(List.of());
-        Optional<List<JsonNode>> satellites =
-                groups.contains(ResourceKind.LINSTOR_SATELLITE.group())
-                        ? await(satellites(cluster))
-                        : Optional.of(List.of());
-        return new Linstor(
-                names(await(controllers).stream()),
-                names(affinity.stream().flatMap(found -> await(found).stream())),
-                without(LinstorPods::isInHostNetwork, await(satellitePods)),
-                without(LinstorPods::toleratesStartupTaint, await(satellitePods)),
-                classes,
-                LinstorNode.of(await(nodes), satellites.orElse(List.of())),
-                satellites.isEmpty());
+  /**
+   * @param groups the API groups that the cluster serves
+   */
+  static Linstor ofSite(
+      KubernetesCluster cluster, Set<String> groups, List<JsonNode> storageClasses) {
+    List<LinstorClass> classes =
+        storageClasses.stream().map(LinstorClass::of).flatMap(Optional::stream).toList();
+    if (classes.isEmpty()) {
+      return Linstor.UNKNOWN;
     }
+    var controllers = pods(cluster, Selector.labels(CONTROLLER).metadata());
+    var satellitePods = pods(cluster, Selector.labels(COMPONENT + "=linstor-satellite"));
+    // Piraeus and the controller's own chart use different labels.
+    var affinity =
+        Stream.of(COMPONENT, "app.kubernetes.io/name")
+            .map(label -> Selector.labels(label + "=" + AFFINITY_CONTROLLER))
+            .map(selector -> pods(cluster, selector.metadata()))
+            .toList();
+    var nodes = list(cluster, ResourceKind.NODE, Selector.METADATA).otherwise(List.of());
+    Optional<List<JsonNode>> satellites =
+        groups.contains(ResourceKind.LINSTOR_SATELLITE.group())
+            ? await(satellites(cluster))
+            : Optional.of(List.of());
+    return new Linstor(
+        names(await(controllers).stream()),
+        names(affinity.stream().flatMap(found -> await(found).stream())),
+        without(LinstorPods::isInHostNetwork, await(satellitePods)),
+        without(LinstorPods::toleratesStartupTaint, await(satellitePods)),
+        classes,
+        LinstorNode.of(await(nodes), satellites.orElse(List.of())),
+        satellites.isEmpty());
+  }
 
-    /** Needs no permission to list pods, which can contain other tenants' settings. */
-    public static OnQuorum ofQuorum(KubernetesCluster cluster) {
-        var affinity =
-                list(
-                                cluster,
-                                ResourceKind.DEPLOYMENT,
-                                Selector.named(AFFINITY_CONTROLLER).metadata())
-                        .otherwise(List.of());
-        return new OnQuorum(
-                await(satellites(cluster)).orElse(List.of()).stream()
-                        .map(LinstorSatellite::of)
-                        .toList(),
-                !await(affinity).isEmpty());
-    }
+  /** Needs no permission to list pods, which can contain other tenants' settings. */
+  public static OnQuorum ofQuorum(KubernetesCluster cluster) {
+    var affinity =
+        list(cluster, ResourceKind.DEPLOYMENT, Selector.named(AFFINITY_CONTROLLER).metadata())
+            .otherwise(List.of());
+    return new OnQuorum(
+        await(satellites(cluster)).orElse(List.of()).stream().map(LinstorSatellite::of).toList(),
+        !await(affinity).isEmpty());
+  }
 
-    private static Future<Optional<List<JsonNode>>> satellites(KubernetesCluster cluster) {
-        return list(cluster, ResourceKind.LINSTOR_SATELLITE, Selector.ALL)
-                .map(Optional::of)
-                .otherwise(Optional.empty());
-    }
+  private static Future<Optional<List<JsonNode>>> satellites(KubernetesCluster cluster) {
+    return list(cluster, ResourceKind.LINSTOR_SATELLITE, Selector.ALL)
+        .map(Optional::of)
+        .otherwise(Optional.empty());
+  }
 
-    private static Future<List<JsonNode>> pods(KubernetesCluster cluster, Selector selector) {
-        return list(cluster, ResourceKind.POD, selector).otherwise(List.of());
-    }
+  private static Future<List<JsonNode>> pods(KubernetesCluster cluster, Selector selector) {
+    return list(cluster, ResourceKind.POD, selector).otherwise(List.of());
+  }
 
-    static Future<List<JsonNode>> list(
-            KubernetesCluster cluster, ResourceKind kind, Selector selector) {
-        return cluster.list(kind, null, selector)
-                .map(found -> found.stream().<JsonNode>map(KubernetesJson::tree).toList());
-    }
+  static Future<List<JsonNode>> list(
+      KubernetesCluster cluster, ResourceKind kind, Selector selector) {
+    return cluster
+        .list(kind, null, selector)
+        .map(found -> found.stream().<JsonNode>map(KubernetesJson::tree).toList());
+  }
 
-    private static List<String> without(Predicate<JsonNode> property, List<JsonNode> pods) {
-        return names(pods.stream().filter(property.negate()));
-    }
+  private static List<String> without(Predicate<JsonNode> property, List<JsonNode> pods) {
+    return names(pods.stream().filter(property.negate()));
+  }
 
-    private static List<String> names(Stream<JsonNode> objects) {
-        return objects.map(object -> object.path("metadata"))
-                .map(meta -> meta.path("namespace").asText() + "/" + meta.path("name").asText())
-                .distinct()
-                .toList();
-    }
+  private static List<String> names(Stream<JsonNode> objects) {
+    return objects
+        .map(object -> object.path("metadata"))
+        .map(meta -> meta.path("namespace").asText() + "/" + meta.path("name").asText())
+        .distinct()
+        .toList();
+  }
 
-    private LinstorInspection() {}
+  private LinstorInspection() {}
 }

@@ -14,48 +14,42 @@ import java.util.List;
 /** Parses and validates parts of a request body. Each problem names the invalid field. */
 final class RequestBody {
 
-    static <T extends Record> T read(JsonNode body, Class<T> type) {
-        try {
-            return ResourceJson.read("", body, type);
-        } catch (MalformedResource e) {
-            throw new Problem(
-                    Kind.INVALID,
-                    String.valueOf(e.getMessage()),
-                    e.path().replace('.', '/'),
-                    List.of());
-        }
+  static <T extends Record> T read(JsonNode body, Class<T> type) {
+    try {
+      return ResourceJson.read("", body, type);
+    } catch (MalformedResource e) {
+      throw new Problem(
+          Kind.INVALID, String.valueOf(e.getMessage()), e.path().replace('.', '/'), List.of());
     }
+  }
 
-    static void checkRanges(List<String> ranges) {
-        for (int i = 0; i < ranges.size(); i++) {
-            try {
-                Cidr.parse(ranges.get(i));
-            } catch (IllegalArgumentException e) {
-                throw new Problem(
-                        Kind.INVALID,
-                        String.valueOf(e.getMessage()),
-                        "/allowedCidrs/" + i,
-                        List.of());
-            }
-        }
+  static void checkRanges(List<String> ranges) {
+    for (int i = 0; i < ranges.size(); i++) {
+      try {
+        Cidr.parse(ranges.get(i));
+      } catch (IllegalArgumentException e) {
+        throw new Problem(
+            Kind.INVALID, String.valueOf(e.getMessage()), "/allowedCidrs/" + i, List.of());
+      }
     }
+  }
 
-    static void checkKubeconfig(SecretText kubeconfig, String pointer) {
-        try {
-            KubeconfigReader.read(kubeconfig.bytes());
-        } catch (Kubeconfig.Refused e) {
-            throw new Problem(Kind.REFUSED, String.valueOf(e.getMessage()), pointer, List.of());
-        }
+  static void checkKubeconfig(SecretText kubeconfig, String pointer) {
+    try {
+      KubeconfigReader.read(kubeconfig.bytes());
+    } catch (Kubeconfig.Refused e) {
+      throw new Problem(Kind.REFUSED, String.valueOf(e.getMessage()), pointer, List.of());
     }
+  }
 
-    /** The kubeconfig without the other contexts of the file and their credentials. */
-    static SecretText reduced(SecretText accepted) {
-        try {
-            return KubeconfigWriter.write(KubeconfigReader.read(accepted.bytes()));
-        } catch (Kubeconfig.Refused e) {
-            throw new IllegalStateException(e);
-        }
+  /** The kubeconfig without the other contexts of the file and their credentials. */
+  static SecretText reduced(SecretText accepted) {
+    try {
+      return KubeconfigWriter.write(KubeconfigReader.read(accepted.bytes()));
+    } catch (Kubeconfig.Refused e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    private RequestBody() {}
+  private RequestBody() {}
 }

@@ -51,212 +51,203 @@ import org.slf4j.LoggerFactory;
  */
 public final class TenantManager extends VerticleBase {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TenantManager.class);
+  private static final Logger LOG = LoggerFactory.getLogger(TenantManager.class);
 
-    private static final String HELP =
-            """
-            Usage: tenant-manager [-h]
-            Serves the onboarding API, and creates, validates and removes deployments on a
-            quorum cluster.
-            Settings are read from SITE_RECOVERY_* environment variables and from the file
-            specified by SITE_RECOVERY_CONFIG_FILE.
-              -h, --help   show this help and exit
-            """;
+  private static final String HELP =
+      """
+      Usage: tenant-manager [-h]
+      Serves the onboarding API, and creates, validates and removes deployments on a
+      quorum cluster.
+      Settings are read from SITE_RECOVERY_* environment variables and from the file
+      specified by SITE_RECOVERY_CONFIG_FILE.
+        -h, --help   show this help and exit
+      """;
 
-    private final Configuration configuration;
-    private final Kubeconfig quorumKubeconfig;
-    private final PrometheusMeterRegistry metrics =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final Clock clock = Clock.systemUTC();
-    private final Deque<Runnable> stopActions = new ArrayDeque<>();
+  private final Configuration configuration;
+  private final Kubeconfig quorumKubeconfig;
+  private final PrometheusMeterRegistry metrics =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final Clock clock = Clock.systemUTC();
+  private final Deque<Runnable> stopActions = new ArrayDeque<>();
 
-    private TenantManager(Configuration configuration, Kubeconfig quorumKubeconfig) {
-        this.configuration = configuration;
-        this.quorumKubeconfig = quorumKubeconfig;
+  private TenantManager(Configuration configuration, Kubeconfig quorumKubeconfig) {
+    this.configuration = configuration;
+    this.quorumKubeconfig = quorumKubeconfig;
+  }
+
+  public static void main(String[] args) {
+    if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
+      System.out.print(HELP);
+      return;
     }
+    try {
+      Configuration configuration = Configuration.load(System.getenv());
+      Kubeconfig kubeconfig = QuorumAccess.read(configuration.quorumKubeconfig(), System.getenv());
+      Vertx vertx = Vertx.vertx();
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(vertx, configuration), "stop"));
+      deploy(vertx, configuration, kubeconfig).await();
+    } catch (Configuration.Faulty | Kubeconfig.Refused | IOException | RuntimeException e) {
+      LOG.atError().addKeyValue("reason", e.getMessage()).log("cannot start");
+      System.exit(2);
+    }
+  }
 
-    public static void main(String[] args) {
-        if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
-            System.out.print(HELP);
-            return;
+  /** Completes when the API accepts requests. */
+  public static Future<?> deploy(
+      Vertx vertx, Configuration configuration, Kubeconfig quorumKubeconfig) {
+    return vertx.deployVerticle(
+        new TenantManager(configuration, quorumKubeconfig),
+        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
+  }
+
+  private static void stop(Vertx vertx, Configuration configuration) {
+    try {
+      vertx.close().await(configuration.stopTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      LOG.info("tenant manager stopped");
+    } catch (Exception e) {
+      LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
+    }
+  }
+
+  @Override
+  public Future<?> start() throws IOException {
+    new JvmMemoryMetrics().bindTo(metrics);
+    KubernetesCluster quorum =
+        KubernetesCluster.of(
+            vertx, FactKey.QUORUM, quorumKubeconfig, configuration.kubernetesDeadline(), null);
+    stopActions.push(quorum::close);
+    KafkaEvents kafka = new KafkaEvents(vertx, configuration.kafka(), metrics);
+    stopActions.push(kafka::close);
+    DeletionEvents deletions =
+        new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
+    Quorum quorumCluster = new Quorum(quorum, deletions);
+    KafkaAccess access =
+        new KafkaAccess(
+            vertx, configuration.kafka(), configuration.onboarding().kafkaReplication(), deletions);
+    Inspection inspection =
+        new Inspection(vertx, configuration.kubernetesDeadline(), requiredPermissions(), clock);
+    ClusterChecks checks =
+        new ClusterChecks(
+            quorumCluster,
+            inspection,
+            new AgentHeartbeats(kafka.reader()),
+            AddressRules.of(configuration, quorumKubeconfig),
+            clock);
+    stopActions.push(access::close);
+    DeploymentReconciler reconciler =
+        new DeploymentReconciler(
+            vertx,
+            vertx.getOrCreateContext(),
+            quorumCluster,
+            access,
+            checks,
+            configuration,
+            metrics,
+            clock);
+    reconciler.start();
+    stopActions.push(reconciler::stop);
+    Configuration.Onboarding onboarding = configuration.onboarding();
+    int requestsPerSecond = onboarding.requestsPerSecond();
+    Callers callers =
+        new Callers(
+            quorum::review,
+            onboarding.tokenAudience(),
+            clock,
+            new CallerRateLimiter(requestsPerSecond, TimeMeter.SYSTEM_NANOTIME));
+    RunningInstances instances = new RunningInstances(configuration.kafka());
+    stopActions.push(instances::close);
+
+    KnownDeployments known = new KnownDeployments(reconciler, quorumCluster);
+    Router router = Router.router(vertx);
+    router.errorHandler(400, Api::refuseMalformedPath);
+    endpoints(router, reconciler);
+    router
+        .route()
+        .subRouter(
+            new Api(
+                    new DeploymentsApi(known, reconciler, quorumCluster, checks, callers),
+                    new DeploymentCreation(known, reconciler, quorumCluster, checks),
+                    new CredentialRotation(known, reconciler, checks, callers),
+                    new SiteReplacementApi(
+                        known,
+                        new SiteReplacements(quorumCluster, checks, reconciler.deployments())),
+                    new EventStreams(vertx, configuration.kafka()),
+                    instances,
+                    callers,
+                    new CallerRateLimiter(requestsPerSecond, TimeMeter.SYSTEM_NANOTIME))
+                .router(vertx));
+    HttpServer server = await(serve(router));
+    LOG.atInfo().addKeyValue("port", server.actualPort()).log("tenant manager started");
+    return Future.succeededFuture();
+  }
+
+  private Future<HttpServer> serve(Router router) {
+    HttpServerOptions options =
+        new HttpServerOptions().setMaxHeaderSize(32 << 10).setIdleTimeout(120);
+    Configuration.Certificate files = configuration.onboarding().certificate();
+    if (files == null) {
+      LOG.warn("no certificate configured; tokens and kubeconfigs are sent over plain HTTP");
+      return listen(options, router);
+    }
+    ServedCertificate certificate = new ServedCertificate(files);
+    return listen(certificate.on(options), router)
+        .onSuccess(server -> certificate.reloadPeriodically(vertx, server));
+  }
+
+  private Future<HttpServer> listen(HttpServerOptions options, Router router) {
+    return vertx
+        .createHttpServer(options)
+        .requestHandler(router)
+        .listen(configuration.httpPort(), configuration.httpHost());
+  }
+
+  @Override
+  public Future<?> stop() {
+    stopActions.forEach(Runnable::run);
+    return Future.succeededFuture();
+  }
+
+  private void endpoints(Router router, DeploymentReconciler reconciler) {
+    router
+        .get("/healthz")
+        .handler(
+            context ->
+                context
+                    .response()
+                    .putHeader("Content-Type", "application/json")
+                    .end("{\"alive\":true}\n"));
+    router
+        .get("/readyz")
+        .handler(
+            context -> {
+              boolean ready = reconciler.deployments().complete();
+              context
+                  .response()
+                  .setStatusCode(ready ? 200 : 503)
+                  .putHeader("Content-Type", "application/json")
+                  .end(new JsonObject().put("ready", ready).encode() + "\n");
+            });
+    router
+        .get("/metrics")
+        .handler(
+            context ->
+                context
+                    .response()
+                    .putHeader("Content-Type", "text/plain; version=0.0.4")
+                    .end(metrics.scrape()));
+  }
+
+  /** The permissions that preflight checks, read from the manifest that administrators apply. */
+  private static List<RequiredPermission> requiredPermissions() throws IOException {
+    try (InputStream in = TenantManager.class.getResourceAsStream("/rbac-workload.yaml");
+        var documents = new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(in)) {
+      while (documents.hasNext()) {
+        JsonNode document = documents.next();
+        if (document.path("kind").asText().equals("ClusterRole")) {
+          return RequiredPermission.of(document);
         }
-        try {
-            Configuration configuration = Configuration.load(System.getenv());
-            Kubeconfig kubeconfig =
-                    QuorumAccess.read(configuration.quorumKubeconfig(), System.getenv());
-            Vertx vertx = Vertx.vertx();
-            Runtime.getRuntime()
-                    .addShutdownHook(new Thread(() -> stop(vertx, configuration), "stop"));
-            deploy(vertx, configuration, kubeconfig).await();
-        } catch (Configuration.Faulty | Kubeconfig.Refused | IOException | RuntimeException e) {
-            LOG.atError().addKeyValue("reason", e.getMessage()).log("cannot start");
-            System.exit(2);
-        }
+      }
     }
-
-    /** Completes when the API accepts requests. */
-    public static Future<?> deploy(
-            Vertx vertx, Configuration configuration, Kubeconfig quorumKubeconfig) {
-        return vertx.deployVerticle(
-                new TenantManager(configuration, quorumKubeconfig),
-                new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
-    }
-
-    private static void stop(Vertx vertx, Configuration configuration) {
-        try {
-            vertx.close().await(configuration.stopTimeout().toMillis(), TimeUnit.MILLISECONDS);
-            LOG.info("tenant manager stopped");
-        } catch (Exception e) {
-            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
-        }
-    }
-
-    @Override
-    public Future<?> start() throws IOException {
-        new JvmMemoryMetrics().bindTo(metrics);
-        KubernetesCluster quorum =
-                KubernetesCluster.of(
-                        vertx,
-                        FactKey.QUORUM,
-                        quorumKubeconfig,
-                        configuration.kubernetesDeadline(),
-                        null);
-        stopActions.push(quorum::close);
-        KafkaEvents kafka = new KafkaEvents(vertx, configuration.kafka(), metrics);
-        stopActions.push(kafka::close);
-        DeletionEvents deletions =
-                new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
-        Quorum quorumCluster = new Quorum(quorum, deletions);
-        KafkaAccess access =
-                new KafkaAccess(
-                        vertx,
-                        configuration.kafka(),
-                        configuration.onboarding().kafkaReplication(),
-                        deletions);
-        Inspection inspection =
-                new Inspection(
-                        vertx, configuration.kubernetesDeadline(), requiredPermissions(), clock);
-        ClusterChecks checks =
-                new ClusterChecks(
-                        quorumCluster,
-                        inspection,
-                        new AgentHeartbeats(kafka.reader()),
-                        AddressRules.of(configuration, quorumKubeconfig),
-                        clock);
-        stopActions.push(access::close);
-        DeploymentReconciler reconciler =
-                new DeploymentReconciler(
-                        vertx,
-                        vertx.getOrCreateContext(),
-                        quorumCluster,
-                        access,
-                        checks,
-                        configuration,
-                        metrics,
-                        clock);
-        reconciler.start();
-        stopActions.push(reconciler::stop);
-        Configuration.Onboarding onboarding = configuration.onboarding();
-        int requestsPerSecond = onboarding.requestsPerSecond();
-        Callers callers =
-                new Callers(
-                        quorum::review,
-                        onboarding.tokenAudience(),
-                        clock,
-                        new CallerRateLimiter(requestsPerSecond, TimeMeter.SYSTEM_NANOTIME));
-        RunningInstances instances = new RunningInstances(configuration.kafka());
-        stopActions.push(instances::close);
-
-        KnownDeployments known = new KnownDeployments(reconciler, quorumCluster);
-        Router router = Router.router(vertx);
-        router.errorHandler(400, Api::refuseMalformedPath);
-        endpoints(router, reconciler);
-        router.route()
-                .subRouter(
-                        new Api(
-                                        new DeploymentsApi(
-                                                known, reconciler, quorumCluster, checks, callers),
-                                        new DeploymentCreation(
-                                                known, reconciler, quorumCluster, checks),
-                                        new CredentialRotation(known, reconciler, checks, callers),
-                                        new SiteReplacementApi(
-                                                known,
-                                                new SiteReplacements(
-                                                        quorumCluster,
-                                                        checks,
-                                                        reconciler.deployments())),
-                                        new EventStreams(vertx, configuration.kafka()),
-                                        instances,
-                                        callers,
-                                        new CallerRateLimiter(
-                                                requestsPerSecond, TimeMeter.SYSTEM_NANOTIME))
-                                .router(vertx));
-        HttpServer server = await(serve(router));
-        LOG.atInfo().addKeyValue("port", server.actualPort()).log("tenant manager started");
-        return Future.succeededFuture();
-    }
-
-    private Future<HttpServer> serve(Router router) {
-        HttpServerOptions options =
-                new HttpServerOptions().setMaxHeaderSize(32 << 10).setIdleTimeout(120);
-        Configuration.Certificate files = configuration.onboarding().certificate();
-        if (files == null) {
-            LOG.warn("no certificate configured; tokens and kubeconfigs are sent over plain HTTP");
-            return listen(options, router);
-        }
-        ServedCertificate certificate = new ServedCertificate(files);
-        return listen(certificate.on(options), router)
-                .onSuccess(server -> certificate.reloadPeriodically(vertx, server));
-    }
-
-    private Future<HttpServer> listen(HttpServerOptions options, Router router) {
-        return vertx.createHttpServer(options)
-                .requestHandler(router)
-                .listen(configuration.httpPort(), configuration.httpHost());
-    }
-
-    @Override
-    public Future<?> stop() {
-        stopActions.forEach(Runnable::run);
-        return Future.succeededFuture();
-    }
-
-    private void endpoints(Router router, DeploymentReconciler reconciler) {
-        router.get("/healthz")
-                .handler(
-                        context ->
-                                context.response()
-                                        .putHeader("Content-Type", "application/json")
-                                        .end("{\"alive\":true}\n"));
-        router.get("/readyz")
-                .handler(
-                        context -> {
-                            boolean ready = reconciler.deployments().complete();
-                            context.response()
-                                    .setStatusCode(ready ? 200 : 503)
-                                    .putHeader("Content-Type", "application/json")
-                                    .end(new JsonObject().put("ready", ready).encode() + "\n");
-                        });
-        router.get("/metrics")
-                .handler(
-                        context ->
-                                context.response()
-                                        .putHeader("Content-Type", "text/plain; version=0.0.4")
-                                        .end(metrics.scrape()));
-    }
-
-    /** The permissions that preflight checks, read from the manifest that administrators apply. */
-    private static List<RequiredPermission> requiredPermissions() throws IOException {
-        try (InputStream in = TenantManager.class.getResourceAsStream("/rbac-workload.yaml");
-                var documents =
-                        new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(in)) {
-            while (documents.hasNext()) {
-                JsonNode document = documents.next();
-                if (document.path("kind").asText().equals("ClusterRole")) {
-                    return RequiredPermission.of(document);
-                }
-            }
-        }
-        throw new IOException("no ClusterRole in rbac-workload.yaml");
-    }
+    throw new IOException("no ClusterRole in rbac-workload.yaml");
+  }
 }

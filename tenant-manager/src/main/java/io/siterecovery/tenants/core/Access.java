@@ -8,38 +8,38 @@ import java.util.Optional;
  * ProtectionZones, so Kubernetes RBAC alone controls access.
  */
 public enum Access {
-    LIST("get", ""),
-    CREATE("create", ""),
-    VIEW("get", ""),
-    CHANGE("patch", ""),
-    /** Change the tenant policy: isolation, allowed addresses and limits. */
-    SET_POLICY("update", "terms"),
-    REMOVE("delete", ""),
-    ROTATE("update", "credentials"),
-    CORDON("update", "cordon");
+  LIST("get", ""),
+  CREATE("create", ""),
+  VIEW("get", ""),
+  CHANGE("patch", ""),
+  /** Change the tenant policy: isolation, allowed addresses and limits. */
+  SET_POLICY("update", "terms"),
+  REMOVE("delete", ""),
+  ROTATE("update", "credentials"),
+  CORDON("update", "cordon");
 
-    /**
-     * Attributes of a SubjectAccessReview.
-     *
-     * @param namespace empty: all namespaces
-     */
-    public record ResourceAttributes(
-            String verb, String group, String resource, String subresource, String namespace) {}
+  /**
+   * Attributes of a SubjectAccessReview.
+   *
+   * @param namespace empty: all namespaces
+   */
+  public record ResourceAttributes(
+      String verb, String group, String resource, String subresource, String namespace) {}
 
-    private final String verb;
-    private final String subresource;
+  private final String verb;
+  private final String subresource;
 
-    Access(String verb, String subresource) {
-        this.verb = verb;
-        this.subresource = subresource;
-    }
+  Access(String verb, String subresource) {
+    this.verb = verb;
+    this.subresource = subresource;
+  }
 
-    public ResourceAttributes to(Optional<String> deployment) {
-        return new ResourceAttributes(
-                verb,
-                ApiGroups.CANONICAL,
-                "protectionzones",
-                subresource,
-                deployment.map(Manifests::namespaceOf).orElse(""));
-    }
+  public ResourceAttributes to(Optional<String> deployment) {
+    return new ResourceAttributes(
+        verb,
+        ApiGroups.CANONICAL,
+        "protectionzones",
+        subresource,
+        deployment.map(Manifests::namespaceOf).orElse(""));
+  }
 }

@@ -17,45 +17,45 @@ import java.util.Optional;
  */
 public record CredentialLifetime(Optional<Instant> issued, Optional<Instant> expires) {
 
-    public static final CredentialLifetime UNKNOWN =
-            new CredentialLifetime(Optional.empty(), Optional.empty());
+  public static final CredentialLifetime UNKNOWN =
+      new CredentialLifetime(Optional.empty(), Optional.empty());
 
-    /** The preflight warns this long before a credential expires. */
-    private static final Duration WARNING = Duration.ofDays(14);
+  /** The preflight warns this long before a credential expires. */
+  private static final Duration WARNING = Duration.ofDays(14);
 
-    /**
-     * Reports the credential's age as a preflight finding. The finding is never a failure, because
-     * another check fails if the site rejects the credential.
-     *
-     * @param role of the site in the deployment
-     */
-    public Finding finding(SiteRole role, Instant now) {
-        String since = issued.map(at -> "issued on " + day(at) + ", ").orElse("");
-        if (expires.isEmpty()) {
-            return new Finding(Check.CREDENTIAL, Outcome.OK, since + "no known expiry");
-        }
-        Instant end = expires.get();
-        Duration left = Duration.between(now, end);
-        if (left.compareTo(WARNING) > 0) {
-            return new Finding(Check.CREDENTIAL, Outcome.OK, since + "expires on " + day(end));
-        }
-        return new Finding(
-                Check.CREDENTIAL,
-                Outcome.WARNING,
-                since
-                        + (left.isPositive()
-                                ? "expires on " + day(end) + ", in " + shown(left)
-                                : "expired on " + day(end))
-                        + "; rotate the credential "
-                        + role.kubeconfigSecret()
-                        + " with a new kubeconfig");
+  /**
+   * Reports the credential's age as a preflight finding. The finding is never a failure, because
+   * another check fails if the site rejects the credential.
+   *
+   * @param role of the site in the deployment
+   */
+  public Finding finding(SiteRole role, Instant now) {
+    String since = issued.map(at -> "issued on " + day(at) + ", ").orElse("");
+    if (expires.isEmpty()) {
+      return new Finding(Check.CREDENTIAL, Outcome.OK, since + "no known expiry");
     }
-
-    private static LocalDate day(Instant at) {
-        return LocalDate.ofInstant(at, ZoneOffset.UTC);
+    Instant end = expires.get();
+    Duration left = Duration.between(now, end);
+    if (left.compareTo(WARNING) > 0) {
+      return new Finding(Check.CREDENTIAL, Outcome.OK, since + "expires on " + day(end));
     }
+    return new Finding(
+        Check.CREDENTIAL,
+        Outcome.WARNING,
+        since
+            + (left.isPositive()
+                ? "expires on " + day(end) + ", in " + shown(left)
+                : "expired on " + day(end))
+            + "; rotate the credential "
+            + role.kubeconfigSecret()
+            + " with a new kubeconfig");
+  }
 
-    private static String shown(Duration left) {
-        return left.toDays() > 1 ? left.toDays() + " days" : left.toHours() + " h";
-    }
+  private static LocalDate day(Instant at) {
+    return LocalDate.ofInstant(at, ZoneOffset.UTC);
+  }
+
+  private static String shown(Duration left) {
+    return left.toDays() > 1 ? left.toDays() + " days" : left.toHours() + " h";
+  }
 }

@@ -11,127 +11,117 @@ import java.util.Set;
 /** The result of inspecting one of a deployment's clusters. */
 public sealed interface InspectionResult {
 
-    /**
-     * The cluster was not called, because its kubeconfig is invalid or its address is forbidden.
-     *
-     * @param why names keys and limits, never values
-     */
-    record Rejected(String why) implements InspectionResult {}
+  /**
+   * The cluster was not called, because its kubeconfig is invalid or its address is forbidden.
+   *
+   * @param why names keys and limits, never values
+   */
+  record Rejected(String why) implements InspectionResult {}
 
-    /**
-     * The cluster was unreachable or returned an unexpected response.
-     *
-     * @param why the kind of failure, without the text of the remote server
-     */
-    record Unreachable(String why) implements InspectionResult {}
+  /**
+   * The cluster was unreachable or returned an unexpected response.
+   *
+   * @param why the kind of failure, without the text of the remote server
+   */
+  record Unreachable(String why) implements InspectionResult {}
 
-    /**
-     * What a reachable cluster reported.
-     *
-     * @param uid of its namespace kube-system
-     * @param version for example 1.34
-     * @param groups API groups that it serves
-     * @param resources {@code plural.group} of our API groups and of admission
-     * @param denied permissions that the control plane lacks
-     * @param provisioners of its storage classes
-     * @param clockAhead offset from our clock; empty if the cluster did not report its time
-     * @param agents time of the last heartbeat and DRBD version of each node's agent
-     * @param linstor how LINSTOR is installed there
-     */
-    record Reachable(
-            String uid,
-            String version,
-            Set<String> groups,
-            Set<String> resources,
-            List<RequiredPermission> denied,
-            Set<String> provisioners,
-            Optional<Duration> clockAhead,
-            List<Agent> agents,
-            Linstor linstor)
-            implements InspectionResult {
+  /**
+   * What a reachable cluster reported.
+   *
+   * @param uid of its namespace kube-system
+   * @param version for example 1.34
+   * @param groups API groups that it serves
+   * @param resources {@code plural.group} of our API groups and of admission
+   * @param denied permissions that the control plane lacks
+   * @param provisioners of its storage classes
+   * @param clockAhead offset from our clock; empty if the cluster did not report its time
+   * @param agents time of the last heartbeat and DRBD version of each node's agent
+   * @param linstor how LINSTOR is installed there
+   */
+  record Reachable(
+      String uid,
+      String version,
+      Set<String> groups,
+      Set<String> resources,
+      List<RequiredPermission> denied,
+      Set<String> provisioners,
+      Optional<Duration> clockAhead,
+      List<Agent> agents,
+      Linstor linstor)
+      implements InspectionResult {
 
-        private static final int SITE_ID_LENGTH = 12;
+    private static final int SITE_ID_LENGTH = 12;
 
-        public String siteId() {
-            return uid.substring(0, Math.min(SITE_ID_LENGTH, uid.length()));
-        }
-
-        public Reachable with(List<Agent> agents) {
-            return new Reachable(
-                    uid,
-                    version,
-                    groups,
-                    resources,
-                    denied,
-                    provisioners,
-                    clockAhead,
-                    agents,
-                    linstor);
-        }
+    public String siteId() {
+      return uid.substring(0, Math.min(SITE_ID_LENGTH, uid.length()));
     }
 
-    /**
-     * How LINSTOR is installed, which determines whether the other site can attach volumes if this
-     * one is lost.
-     *
-     * @param controllers Pods of LINSTOR's controller, as {@code <namespace>/<name>}
-     * @param affinityControllers Pods of LINSTOR's affinity controller
-     * @param inPodNetwork satellite Pods that do not use the host network
-     * @param lockedOut satellite Pods that do not tolerate the agent's startup taint
-     * @param satellitesUnreadable Piraeus is installed, but its satellites could not be listed
-     */
-    record Linstor(
-            List<String> controllers,
-            List<String> affinityControllers,
-            List<String> inPodNetwork,
-            List<String> lockedOut,
-            List<LinstorClass> classes,
-            List<LinstorNode> nodes,
-            boolean satellitesUnreadable) {
-
-        public static final Linstor UNKNOWN =
-                new Linstor(
-                        List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
-
-        /**
-         * @param registered the nodes in LINSTOR's API
-         */
-        public Linstor with(List<JsonNode> registered) {
-            return new Linstor(
-                    controllers,
-                    affinityControllers,
-                    inPodNetwork,
-                    lockedOut,
-                    classes,
-                    nodes.stream().map(node -> node.with(registered)).toList(),
-                    satellitesUnreadable);
-        }
+    public Reachable with(List<Agent> agents) {
+      return new Reachable(
+          uid, version, groups, resources, denied, provisioners, clockAhead, agents, linstor);
     }
+  }
+
+  /**
+   * How LINSTOR is installed, which determines whether the other site can attach volumes if this
+   * one is lost.
+   *
+   * @param controllers Pods of LINSTOR's controller, as {@code <namespace>/<name>}
+   * @param affinityControllers Pods of LINSTOR's affinity controller
+   * @param inPodNetwork satellite Pods that do not use the host network
+   * @param lockedOut satellite Pods that do not tolerate the agent's startup taint
+   * @param satellitesUnreadable Piraeus is installed, but its satellites could not be listed
+   */
+  record Linstor(
+      List<String> controllers,
+      List<String> affinityControllers,
+      List<String> inPodNetwork,
+      List<String> lockedOut,
+      List<LinstorClass> classes,
+      List<LinstorNode> nodes,
+      boolean satellitesUnreadable) {
+
+    public static final Linstor UNKNOWN =
+        new Linstor(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
 
     /**
-     * The agent of one node.
-     *
-     * @param drbd the version of DRBD there, {@link #UNREADABLE}, {@link #NOT_LOADED} or {@link
-     *     #OLD}
-     * @param actions absent for an agent that is too old to run DRBD actions
+     * @param registered the nodes in LINSTOR's API
      */
-    record Agent(
-            String node,
-            Instant lastHeartbeat,
-            String drbd,
-            Optional<ActionSupport> actions,
-            boolean startupTaint) {
-
-        public Agent(String node, Instant lastHeartbeat, String drbd) {
-            this(node, lastHeartbeat, drbd, Optional.empty(), true);
-        }
-
-        /** The agent runs, but cannot read DRBD's state. */
-        public static final String UNREADABLE = "unreadable";
-
-        public static final String NOT_LOADED = "not loaded";
-
-        /** The DRBD that Linux ships. */
-        public static final String OLD = "8.4";
+    public Linstor with(List<JsonNode> registered) {
+      return new Linstor(
+          controllers,
+          affinityControllers,
+          inPodNetwork,
+          lockedOut,
+          classes,
+          nodes.stream().map(node -> node.with(registered)).toList(),
+          satellitesUnreadable);
     }
+  }
+
+  /**
+   * The agent of one node.
+   *
+   * @param drbd the version of DRBD there, {@link #UNREADABLE}, {@link #NOT_LOADED} or {@link #OLD}
+   * @param actions absent for an agent that is too old to run DRBD actions
+   */
+  record Agent(
+      String node,
+      Instant lastHeartbeat,
+      String drbd,
+      Optional<ActionSupport> actions,
+      boolean startupTaint) {
+
+    public Agent(String node, Instant lastHeartbeat, String drbd) {
+      this(node, lastHeartbeat, drbd, Optional.empty(), true);
+    }
+
+    /** The agent runs, but cannot read DRBD's state. */
+    public static final String UNREADABLE = "unreadable";
+
+    public static final String NOT_LOADED = "not loaded";
+
+    /** The DRBD that Linux ships. */
+    public static final String OLD = "8.4";
+  }
 }

@@ -17,119 +17,117 @@ import java.util.stream.Collectors;
  * @param registration empty if LINSTOR's API was not read, or does not list the node
  */
 public record LinstorNode(
-        String name,
-        Map<String, String> labels,
-        Optional<LinstorSatellite> satellite,
-        Optional<Registration> registration) {
+    String name,
+    Map<String, String> labels,
+    Optional<LinstorSatellite> satellite,
+    Optional<Registration> registration) {
 
-    /** The node as LINSTOR's API lists it. */
-    public record Registration(Map<String, String> properties, boolean online) {}
+  /** The node as LINSTOR's API lists it. */
+  public record Registration(Map<String, String> properties, boolean online) {}
 
-    static final String AUX = "Aux/";
+  static final String AUX = "Aux/";
 
-    /** Piraeus makes the CSI driver put this before every key that lacks {@link #AUX}. */
-    static final String TOPOLOGY = "Aux/topology/";
+  /** Piraeus makes the CSI driver put this before every key that lacks {@link #AUX}. */
+  static final String TOPOLOGY = "Aux/topology/";
 
-    private static final String CSI_LABEL = "linbit.com/hostname";
+  private static final String CSI_LABEL = "linbit.com/hostname";
 
-    /** What is known about one property of a node. */
-    sealed interface Property {
+  /** What is known about one property of a node. */
+  sealed interface Property {
 
-        record Present(String value) implements Property {}
+    record Present(String value) implements Property {}
 
-        record Absent() implements Property {}
+    record Absent() implements Property {}
 
-        /** Piraeus does not set it, but an administrator may have set it in LINSTOR. */
-        record Undeclared() implements Property {}
+    /** Piraeus does not set it, but an administrator may have set it in LINSTOR. */
+    record Undeclared() implements Property {}
 
-        record Unknown() implements Property {}
+    record Unknown() implements Property {}
+  }
+
+  /** The nodes that have a LinstorSatellite or LINSTOR's CSI driver. */
+  public static List<LinstorNode> of(List<JsonNode> nodes, List<JsonNode> satellites) {
+    Map<String, JsonNode> byName =
+        satellites.stream().collect(Collectors.toMap(LinstorNode::nameOf, one -> one, (a, _) -> a));
+    return nodes.stream()
+        .map(node -> of(node, Optional.ofNullable(byName.get(nameOf(node)))))
+        .filter(node -> node.satellite.isPresent() || node.labels.containsKey(CSI_LABEL))
+        .toList();
+  }
+
+  private static LinstorNode of(JsonNode node, Optional<JsonNode> satellite) {
+    return new LinstorNode(
+        nameOf(node),
+        texts(node.at("/metadata/labels")),
+        satellite.map(one -> LinstorSatellite.of(one, node)),
+        Optional.empty());
+  }
+
+  /** LINSTOR ignores the case of node names. */
+  LinstorNode with(List<JsonNode> registered) {
+    return new LinstorNode(
+        name,
+        labels,
+        satellite,
+        registered.stream()
+            .filter(node -> node.path("name").asText().equalsIgnoreCase(name))
+            .findFirst()
+            .map(LinstorNode::registration));
+  }
+
+  private static Registration registration(JsonNode node) {
+    return new Registration(
+        texts(node.path("props")), node.path("connection_status").asText().equals("ONLINE"));
+  }
+
+  private static Map<String, String> texts(JsonNode object) {
+    Map<String, String> texts = new HashMap<>();
+    object.forEachEntry((key, value) -> texts.put(key, value.asText()));
+    return texts;
+  }
+
+  /** Piraeus comes first, because it also knows whether the site can reach the controller. */
+  Optional<Connection> connection() {
+    return satellite
+        .map(LinstorSatellite::connection)
+        .or(() -> registration.map(r -> r.online ? Connection.ONLINE : Connection.OFFLINE));
+  }
+
+  private static String nameOf(JsonNode object) {
+    return object.at("/metadata/name").asText();
+  }
+
+  /**
+   * @param key as written in a storage class
+   */
+  Property property(String key) {
+    // Without Piraeus, only the CSI driver knows which prefix it gives such a key.
+    if (satellite.isEmpty() && !key.startsWith(AUX)) {
+      return in(labels, key);
     }
-
-    /** The nodes that have a LinstorSatellite or LINSTOR's CSI driver. */
-    public static List<LinstorNode> of(List<JsonNode> nodes, List<JsonNode> satellites) {
-        Map<String, JsonNode> byName =
-                satellites.stream()
-                        .collect(Collectors.toMap(LinstorNode::nameOf, one -> one, (a, _) -> a));
-        return nodes.stream()
-                .map(node -> of(node, Optional.ofNullable(byName.get(nameOf(node)))))
-                .filter(node -> node.satellite.isPresent() || node.labels.containsKey(CSI_LABEL))
-                .toList();
+    String property = key.startsWith(AUX) ? key : TOPOLOGY + key;
+    if (registration.isPresent()) {
+      return in(registration.get().properties(), property);
     }
-
-    private static LinstorNode of(JsonNode node, Optional<JsonNode> satellite) {
-        return new LinstorNode(
-                nameOf(node),
-                texts(node.at("/metadata/labels")),
-                satellite.map(one -> LinstorSatellite.of(one, node)),
-                Optional.empty());
+    if (satellite.isEmpty()) {
+      return new Property.Unknown();
     }
-
-    /** LINSTOR ignores the case of node names. */
-    LinstorNode with(List<JsonNode> registered) {
-        return new LinstorNode(
-                name,
-                labels,
-                satellite,
-                registered.stream()
-                        .filter(node -> node.path("name").asText().equalsIgnoreCase(name))
-                        .findFirst()
-                        .map(LinstorNode::registration));
+    String value = satellite.get().properties().get(property);
+    if (value != null) {
+      return new Property.Present(value);
     }
-
-    private static Registration registration(JsonNode node) {
-        return new Registration(
-                texts(node.path("props")),
-                node.path("connection_status").asText().equals("ONLINE"));
+    if (satellite.get().computed().stream().anyMatch(property::startsWith)) {
+      return new Property.Unknown();
     }
+    // A label does not prove a property, because Piraeus copies only three labels by default.
+    return property.startsWith(TOPOLOGY)
+            && !labels.containsKey(property.substring(TOPOLOGY.length()))
+        ? new Property.Absent()
+        : new Property.Undeclared();
+  }
 
-    private static Map<String, String> texts(JsonNode object) {
-        Map<String, String> texts = new HashMap<>();
-        object.forEachEntry((key, value) -> texts.put(key, value.asText()));
-        return texts;
-    }
-
-    /** Piraeus comes first, because it also knows whether the site can reach the controller. */
-    Optional<Connection> connection() {
-        return satellite
-                .map(LinstorSatellite::connection)
-                .or(() -> registration.map(r -> r.online ? Connection.ONLINE : Connection.OFFLINE));
-    }
-
-    private static String nameOf(JsonNode object) {
-        return object.at("/metadata/name").asText();
-    }
-
-    /**
-     * @param key as written in a storage class
-     */
-    Property property(String key) {
-        // Without Piraeus, only the CSI driver knows which prefix it gives such a key.
-        if (satellite.isEmpty() && !key.startsWith(AUX)) {
-            return in(labels, key);
-        }
-        String property = key.startsWith(AUX) ? key : TOPOLOGY + key;
-        if (registration.isPresent()) {
-            return in(registration.get().properties(), property);
-        }
-        if (satellite.isEmpty()) {
-            return new Property.Unknown();
-        }
-        String value = satellite.get().properties().get(property);
-        if (value != null) {
-            return new Property.Present(value);
-        }
-        if (satellite.get().computed().stream().anyMatch(property::startsWith)) {
-            return new Property.Unknown();
-        }
-        // A label does not prove a property, because Piraeus copies only three labels by default.
-        return property.startsWith(TOPOLOGY)
-                        && !labels.containsKey(property.substring(TOPOLOGY.length()))
-                ? new Property.Absent()
-                : new Property.Undeclared();
-    }
-
-    private static Property in(Map<String, String> values, String key) {
-        String value = values.get(key);
-        return value == null ? new Property.Absent() : new Property.Present(value);
-    }
+  private static Property in(Map<String, String> values, String key) {
+    String value = values.get(key);
+    return value == null ? new Property.Absent() : new Property.Present(value);
+  }
 }

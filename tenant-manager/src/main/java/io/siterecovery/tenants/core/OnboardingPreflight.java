@@ -20,315 +20,307 @@ import org.jspecify.annotations.Nullable;
 /** Checks whether a cluster meets the requirements of a deployment. */
 public final class OnboardingPreflight {
 
-    private static final int MIN_MINOR_VERSION = 28;
-    private static final int MINOR_VERSION_WITH_POLICIES = 30;
-    static final String FENCE_POLICIES = "validatingadmissionpolicies.admissionregistration.k8s.io";
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
-    private static final int MAX_SHOWN = 5;
-    private static final Pattern VERSION = Pattern.compile("v?(\\d{1,4})\\.(\\d{1,4}).*");
-    private static final String DRBD_OPERATOR = "drbd-operator";
+  private static final int MIN_MINOR_VERSION = 28;
+  private static final int MINOR_VERSION_WITH_POLICIES = 30;
+  static final String FENCE_POLICIES = "validatingadmissionpolicies.admissionregistration.k8s.io";
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
+  private static final int MAX_SHOWN = 5;
+  private static final Pattern VERSION = Pattern.compile("v?(\\d{1,4})\\.(\\d{1,4}).*");
+  private static final String DRBD_OPERATOR = "drbd-operator";
 
-    /** The checks, in the order of the report. */
-    public enum Check {
-        KUBECONFIG,
-        CREDENTIAL,
-        REACHABLE,
-        CLUSTER,
-        VERSION,
-        RIGHTS,
-        VIRTUALIZATION,
-        STORAGE,
-        LINSTOR,
-        DEFINITIONS,
-        FENCE,
-        AGENTS,
-        CLOCK,
-        NODES,
-        SATELLITES,
-        PLACEMENT,
-        TIEBREAKER,
-        AFFINITY;
+  /** The checks, in the order of the report. */
+  public enum Check {
+    KUBECONFIG,
+    CREDENTIAL,
+    REACHABLE,
+    CLUSTER,
+    VERSION,
+    RIGHTS,
+    VIRTUALIZATION,
+    STORAGE,
+    LINSTOR,
+    DEFINITIONS,
+    FENCE,
+    AGENTS,
+    CLOCK,
+    NODES,
+    SATELLITES,
+    PLACEMENT,
+    TIEBREAKER,
+    AFFINITY;
 
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-
-        /** Whether a different kubeconfig could fix a failure of this check. */
-        public boolean isAboutCredential() {
-            return switch (this) {
-                case KUBECONFIG, CREDENTIAL, REACHABLE, CLUSTER, RIGHTS -> true;
-                case VERSION,
-                        VIRTUALIZATION,
-                        STORAGE,
-                        LINSTOR,
-                        DEFINITIONS,
-                        FENCE,
-                        AGENTS,
-                        CLOCK,
-                        NODES,
-                        SATELLITES,
-                        PLACEMENT,
-                        TIEBREAKER,
-                        AFFINITY ->
-                        false;
-            };
-        }
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
     }
 
-    public enum Outcome {
-        OK,
-        WARNING,
-        FAILED,
-        UNKNOWN;
+    /** Whether a different kubeconfig could fix a failure of this check. */
+    public boolean isAboutCredential() {
+      return switch (this) {
+        case KUBECONFIG, CREDENTIAL, REACHABLE, CLUSTER, RIGHTS -> true;
+        case VERSION,
+            VIRTUALIZATION,
+            STORAGE,
+            LINSTOR,
+            DEFINITIONS,
+            FENCE,
+            AGENTS,
+            CLOCK,
+            NODES,
+            SATELLITES,
+            PLACEMENT,
+            TIEBREAKER,
+            AFFINITY ->
+            false;
+      };
+    }
+  }
 
-        int severity() {
-            return switch (this) {
-                case OK -> 0;
-                case UNKNOWN -> 1;
-                case WARNING -> 2;
-                case FAILED -> 3;
-            };
-        }
+  public enum Outcome {
+    OK,
+    WARNING,
+    FAILED,
+    UNKNOWN;
 
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+    int severity() {
+      return switch (this) {
+        case OK -> 0;
+        case UNKNOWN -> 1;
+        case WARNING -> 2;
+        case FAILED -> 3;
+      };
     }
 
-    /**
-     * The result of a check.
-     *
-     * @param message what was observed, and what to do unless the outcome is OK
-     */
-    public record Finding(Check check, Outcome outcome, String message) {
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
-        /** The worst outcome of the parts, with the messages of those that need attention. */
-        static Finding merge(Check check, List<Finding> parts) {
-            List<Finding> worstFirst =
-                    parts.stream()
-                            .sorted(Comparator.comparingInt(part -> -part.outcome.severity()))
-                            .toList();
-            Outcome worst = worstFirst.getFirst().outcome;
-            List<String> messages =
-                    worstFirst.stream()
-                            .filter(part -> worst == Outcome.OK || part.outcome != Outcome.OK)
-                            .map(Finding::message)
-                            .toList();
-            return new Finding(check, worst, some(messages, "; "));
-        }
+  /**
+   * The result of a check.
+   *
+   * @param message what was observed, and what to do unless the outcome is OK
+   */
+  public record Finding(Check check, Outcome outcome, String message) {
 
-        Finding atMostWarning() {
-            return outcome == Outcome.FAILED ? new Finding(check, Outcome.WARNING, message) : this;
-        }
-
-        static String some(List<String> names) {
-            return some(names, ", ");
-        }
-
-        private static String some(List<String> items, String separator) {
-            String shown = items.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
-            return items.size() > MAX_SHOWN
-                    ? shown + " and " + (items.size() - MAX_SHOWN) + " more"
-                    : shown;
-        }
+    /** The worst outcome of the parts, with the messages of those that need attention. */
+    static Finding merge(Check check, List<Finding> parts) {
+      List<Finding> worstFirst =
+          parts.stream().sorted(Comparator.comparingInt(part -> -part.outcome.severity())).toList();
+      Outcome worst = worstFirst.getFirst().outcome;
+      List<String> messages =
+          worstFirst.stream()
+              .filter(part -> worst == Outcome.OK || part.outcome != Outcome.OK)
+              .map(Finding::message)
+              .toList();
+      return new Finding(check, worst, some(messages, "; "));
     }
 
-    /**
-     * Runs all checks.
-     *
-     * @param expectedSite id of the cluster in the deployment's zone; null if the zone has none
-     */
-    public static List<Finding> evaluate(
-            InspectionResult inspection,
-            @Nullable String expectedSite,
-            String storageModel,
-            Instant now) {
-        return switch (inspection) {
-            case Rejected(String why) -> List.of(failed(Check.KUBECONFIG, why));
-            case Unreachable(String why) ->
-                    List.of(ok(Check.KUBECONFIG, "accepted"), failed(Check.REACHABLE, why));
-            case Reachable reachable -> evaluate(reachable, expectedSite, storageModel, now);
-        };
+    Finding atMostWarning() {
+      return outcome == Outcome.FAILED ? new Finding(check, Outcome.WARNING, message) : this;
     }
 
-    /**
-     * Whether no check failed. Warnings and unknown results do not prevent a deployment from
-     * becoming Active.
-     */
-    public static boolean passed(List<Finding> findings) {
-        return findings.stream().noneMatch(finding -> finding.outcome() == Outcome.FAILED);
+    static String some(List<String> names) {
+      return some(names, ", ");
     }
 
-    /** The failed checks in one sentence. */
-    public static String summary(List<Finding> findings) {
-        return findings.stream()
-                .filter(finding -> finding.outcome() == Outcome.FAILED)
-                .map(finding -> finding.check().word() + ": " + finding.message())
-                .collect(Collectors.joining("; "));
+    private static String some(List<String> items, String separator) {
+      String shown = items.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
+      return items.size() > MAX_SHOWN
+          ? shown + " and " + (items.size() - MAX_SHOWN) + " more"
+          : shown;
     }
+  }
 
-    private static List<Finding> evaluate(
-            Reachable inspection, @Nullable String expectedSite, String storageModel, Instant now) {
-        List<Finding> findings = new ArrayList<>();
-        findings.add(ok(Check.KUBECONFIG, "accepted"));
-        findings.add(ok(Check.REACHABLE, "the API server responds"));
-        findings.add(cluster(inspection.siteId(), expectedSite));
-        findings.add(
-                version(inspection.version(), inspection.resources().contains(FENCE_POLICIES)));
-        boolean operator = storageModel.equals(DRBD_OPERATOR);
-        findings.add(
-                PermissionCheck.evaluate(
-                        inspection.denied().stream()
-                                .filter(right -> !PermissionCheck.isForPreflight(right))
-                                .filter(right -> operator || !PermissionCheck.isForOperator(right))
-                                .toList()));
-        findings.add(virtualization(inspection.groups()));
-        findings.add(storage(inspection, storageModel));
-        if (inspection.provisioners().contains(LinstorClass.PROVISIONER)) {
-            findings.add(LinstorChecks.components(inspection.linstor()));
-        }
-        findings.add(definitions(inspection.resources()));
-        findings.add(AgentCheck.of(inspection.agents(), now));
-        findings.add(clock(inspection));
-        return List.copyOf(findings);
+  /**
+   * Runs all checks.
+   *
+   * @param expectedSite id of the cluster in the deployment's zone; null if the zone has none
+   */
+  public static List<Finding> evaluate(
+      InspectionResult inspection,
+      @Nullable String expectedSite,
+      String storageModel,
+      Instant now) {
+    return switch (inspection) {
+      case Rejected(String why) -> List.of(failed(Check.KUBECONFIG, why));
+      case Unreachable(String why) ->
+          List.of(ok(Check.KUBECONFIG, "accepted"), failed(Check.REACHABLE, why));
+      case Reachable reachable -> evaluate(reachable, expectedSite, storageModel, now);
+    };
+  }
+
+  /**
+   * Whether no check failed. Warnings and unknown results do not prevent a deployment from becoming
+   * Active.
+   */
+  public static boolean passed(List<Finding> findings) {
+    return findings.stream().noneMatch(finding -> finding.outcome() == Outcome.FAILED);
+  }
+
+  /** The failed checks in one sentence. */
+  public static String summary(List<Finding> findings) {
+    return findings.stream()
+        .filter(finding -> finding.outcome() == Outcome.FAILED)
+        .map(finding -> finding.check().word() + ": " + finding.message())
+        .collect(Collectors.joining("; "));
+  }
+
+  private static List<Finding> evaluate(
+      Reachable inspection, @Nullable String expectedSite, String storageModel, Instant now) {
+    List<Finding> findings = new ArrayList<>();
+    findings.add(ok(Check.KUBECONFIG, "accepted"));
+    findings.add(ok(Check.REACHABLE, "the API server responds"));
+    findings.add(cluster(inspection.siteId(), expectedSite));
+    findings.add(version(inspection.version(), inspection.resources().contains(FENCE_POLICIES)));
+    boolean operator = storageModel.equals(DRBD_OPERATOR);
+    findings.add(
+        PermissionCheck.evaluate(
+            inspection.denied().stream()
+                .filter(right -> !PermissionCheck.isForPreflight(right))
+                .filter(right -> operator || !PermissionCheck.isForOperator(right))
+                .toList()));
+    findings.add(virtualization(inspection.groups()));
+    findings.add(storage(inspection, storageModel));
+    if (inspection.provisioners().contains(LinstorClass.PROVISIONER)) {
+      findings.add(LinstorChecks.components(inspection.linstor()));
     }
+    findings.add(definitions(inspection.resources()));
+    findings.add(AgentCheck.of(inspection.agents(), now));
+    findings.add(clock(inspection));
+    return List.copyOf(findings);
+  }
 
-    private static Finding cluster(String site, @Nullable String expected) {
-        return expected == null || expected.startsWith(site)
-                ? ok(Check.CLUSTER, "site-" + site)
-                : failed(
-                        Check.CLUSTER,
-                        "the kubeconfig points to site-"
-                                + site
-                                + ", not to the cluster recorded in the ProtectionZone. To replace a lost cluster with a new one, run pgctl deployment replace-site");
+  private static Finding cluster(String site, @Nullable String expected) {
+    return expected == null || expected.startsWith(site)
+        ? ok(Check.CLUSTER, "site-" + site)
+        : failed(
+            Check.CLUSTER,
+            "the kubeconfig points to site-"
+                + site
+                + ", not to the cluster recorded in the ProtectionZone. To replace a lost cluster with a new one, run pgctl deployment replace-site");
+  }
+
+  /**
+   * @param refuses whether the API server can deny the start of a fenced VM
+   */
+  private static Finding version(String version, boolean refuses) {
+    Matcher matcher = VERSION.matcher(version);
+    if (!matcher.matches()) {
+      return new Finding(Check.VERSION, Outcome.UNKNOWN, "the cluster does not report its version");
     }
-
-    /**
-     * @param refuses whether the API server can deny the start of a fenced VM
-     */
-    private static Finding version(String version, boolean refuses) {
-        Matcher matcher = VERSION.matcher(version);
-        if (!matcher.matches()) {
-            return new Finding(
-                    Check.VERSION, Outcome.UNKNOWN, "the cluster does not report its version");
-        }
-        int major = Integer.parseInt(matcher.group(1));
-        int minor = Integer.parseInt(matcher.group(2));
-        String shown = major + "." + minor;
-        if (major == 1
-                && minor >= MIN_MINOR_VERSION
-                && minor < MINOR_VERSION_WITH_POLICIES
-                && !refuses) {
-            return new Finding(
-                    Check.VERSION,
-                    Outcome.WARNING,
-                    "Kubernetes "
-                            + shown
-                            + " does not serve ValidatingAdmissionPolicy, so another tool can start a VM at the wrong site, where it runs for a few seconds until it is stopped; upgrade to 1."
-                            + MINOR_VERSION_WITH_POLICIES
-                            + " or later");
-        }
-        return major > 1 || minor >= MIN_MINOR_VERSION
-                ? ok(Check.VERSION, "Kubernetes " + shown)
-                : failed(
-                        Check.VERSION,
-                        "Kubernetes "
-                                + shown
-                                + " is not supported; upgrade to 1."
-                                + MIN_MINOR_VERSION
-                                + " or later");
+    int major = Integer.parseInt(matcher.group(1));
+    int minor = Integer.parseInt(matcher.group(2));
+    String shown = major + "." + minor;
+    if (major == 1
+        && minor >= MIN_MINOR_VERSION
+        && minor < MINOR_VERSION_WITH_POLICIES
+        && !refuses) {
+      return new Finding(
+          Check.VERSION,
+          Outcome.WARNING,
+          "Kubernetes "
+              + shown
+              + " does not serve ValidatingAdmissionPolicy, so another tool can start a VM at the wrong site, where it runs for a few seconds until it is stopped; upgrade to 1."
+              + MINOR_VERSION_WITH_POLICIES
+              + " or later");
     }
+    return major > 1 || minor >= MIN_MINOR_VERSION
+        ? ok(Check.VERSION, "Kubernetes " + shown)
+        : failed(
+            Check.VERSION,
+            "Kubernetes "
+                + shown
+                + " is not supported; upgrade to 1."
+                + MIN_MINOR_VERSION
+                + " or later");
+  }
 
-    /**
-     * Checks whether the deployment's account may write the fence.
-     *
-     * @param guards admission policies that restrict the fence in these namespaces to another
-     *     ServiceAccount
-     */
-    public static Finding fence(List<String> guards) {
-        return guards.isEmpty()
-                ? ok(Check.FENCE, "no conflicting admission policy from another deployment")
-                : failed(
-                        Check.FENCE,
-                        "VMs cannot be fenced because an admission policy restricts the fence to another deployment's ServiceAccount. If that deployment has been removed, run: kubectl delete"
-                                + " validatingadmissionpolicybinding,validatingadmissionpolicy "
-                                + String.join(" ", guards));
+  /**
+   * Checks whether the deployment's account may write the fence.
+   *
+   * @param guards admission policies that restrict the fence in these namespaces to another
+   *     ServiceAccount
+   */
+  public static Finding fence(List<String> guards) {
+    return guards.isEmpty()
+        ? ok(Check.FENCE, "no conflicting admission policy from another deployment")
+        : failed(
+            Check.FENCE,
+            "VMs cannot be fenced because an admission policy restricts the fence to another deployment's ServiceAccount. If that deployment has been removed, run: kubectl delete"
+                + " validatingadmissionpolicybinding,validatingadmissionpolicy "
+                + String.join(" ", guards));
+  }
+
+  private static Finding virtualization(Set<String> groups) {
+    boolean kubevirt = groups.contains("kubevirt.io");
+    boolean openshift =
+        groups.contains("hco.kubevirt.io") && groups.contains("config.openshift.io");
+    if (openshift) {
+      return ok(Check.VIRTUALIZATION, "OpenShift Virtualization");
     }
+    return kubevirt
+        ? ok(Check.VIRTUALIZATION, "KubeVirt")
+        : failed(Check.VIRTUALIZATION, "KubeVirt is not installed");
+  }
 
-    private static Finding virtualization(Set<String> groups) {
-        boolean kubevirt = groups.contains("kubevirt.io");
-        boolean openshift =
-                groups.contains("hco.kubevirt.io") && groups.contains("config.openshift.io");
-        if (openshift) {
-            return ok(Check.VIRTUALIZATION, "OpenShift Virtualization");
-        }
-        return kubevirt
-                ? ok(Check.VIRTUALIZATION, "KubeVirt")
-                : failed(Check.VIRTUALIZATION, "KubeVirt is not installed");
+  private static Finding storage(Reachable inspection, String declared) {
+    boolean linstor = inspection.provisioners().contains(LinstorClass.PROVISIONER);
+    boolean operator = inspection.groups().contains(ApiGroups.DRBD);
+    boolean found = declared.equals(DRBD_OPERATOR) ? operator : linstor;
+    if (found) {
+      return ok(Check.STORAGE, declared);
     }
-
-    private static Finding storage(Reachable inspection, String declared) {
-        boolean linstor = inspection.provisioners().contains(LinstorClass.PROVISIONER);
-        boolean operator = inspection.groups().contains(ApiGroups.DRBD);
-        boolean found = declared.equals(DRBD_OPERATOR) ? operator : linstor;
-        if (found) {
-            return ok(Check.STORAGE, declared);
-        }
-        Set<String> others = new TreeSet<>();
-        if (linstor) {
-            others.add("linstor");
-        }
-        if (operator) {
-            others.add(DRBD_OPERATOR);
-        }
-        return failed(
-                Check.STORAGE,
-                declared
-                        + " is declared as the storage model but is not installed"
-                        + (others.isEmpty() ? "" : "; found: " + String.join(", ", others)));
+    Set<String> others = new TreeSet<>();
+    if (linstor) {
+      others.add("linstor");
     }
-
-    private static Finding definitions(Set<String> resources) {
-        List<String> missing =
-                List.of("protectiongroups", "failovers").stream()
-                        .map(plural -> plural + "." + ApiGroups.CANONICAL)
-                        .filter(name -> !resources.contains(name))
-                        .toList();
-        return missing.isEmpty()
-                ? ok(Check.DEFINITIONS, "the CRDs are installed")
-                : failed(
-                        Check.DEFINITIONS,
-                        "missing CRDs: "
-                                + String.join(", ", missing)
-                                + "; apply the Site Recovery CRDs");
+    if (operator) {
+      others.add(DRBD_OPERATOR);
     }
+    return failed(
+        Check.STORAGE,
+        declared
+            + " is declared as the storage model but is not installed"
+            + (others.isEmpty() ? "" : "; found: " + String.join(", ", others)));
+  }
 
-    private static Finding clock(Reachable inspection) {
-        if (inspection.clockAhead().isEmpty()) {
-            return new Finding(
-                    Check.CLOCK, Outcome.UNKNOWN, "the cluster does not report its time");
-        }
-        Duration ahead = inspection.clockAhead().get();
-        return ahead.abs().compareTo(MAX_CLOCK_SKEW) <= 0
-                ? ok(
-                        Check.CLOCK,
-                        "within " + MAX_CLOCK_SKEW.toSeconds() + " s of the control plane's clock")
-                : new Finding(
-                        Check.CLOCK,
-                        Outcome.WARNING,
-                        Math.abs(ahead.toSeconds())
-                                + " s "
-                                + (ahead.isNegative() ? "behind" : "ahead of")
-                                + " the control plane's clock, so timestamps in messages will not match; synchronize the clocks");
+  private static Finding definitions(Set<String> resources) {
+    List<String> missing =
+        List.of("protectiongroups", "failovers").stream()
+            .map(plural -> plural + "." + ApiGroups.CANONICAL)
+            .filter(name -> !resources.contains(name))
+            .toList();
+    return missing.isEmpty()
+        ? ok(Check.DEFINITIONS, "the CRDs are installed")
+        : failed(
+            Check.DEFINITIONS,
+            "missing CRDs: " + String.join(", ", missing) + "; apply the Site Recovery CRDs");
+  }
+
+  private static Finding clock(Reachable inspection) {
+    if (inspection.clockAhead().isEmpty()) {
+      return new Finding(Check.CLOCK, Outcome.UNKNOWN, "the cluster does not report its time");
     }
+    Duration ahead = inspection.clockAhead().get();
+    return ahead.abs().compareTo(MAX_CLOCK_SKEW) <= 0
+        ? ok(
+            Check.CLOCK, "within " + MAX_CLOCK_SKEW.toSeconds() + " s of the control plane's clock")
+        : new Finding(
+            Check.CLOCK,
+            Outcome.WARNING,
+            Math.abs(ahead.toSeconds())
+                + " s "
+                + (ahead.isNegative() ? "behind" : "ahead of")
+                + " the control plane's clock, so timestamps in messages will not match; synchronize the clocks");
+  }
 
-    static Finding ok(Check check, String message) {
-        return new Finding(check, Outcome.OK, message);
-    }
+  static Finding ok(Check check, String message) {
+    return new Finding(check, Outcome.OK, message);
+  }
 
-    static Finding failed(Check check, String message) {
-        return new Finding(check, Outcome.FAILED, message);
-    }
+  static Finding failed(Check check, String message) {
+    return new Finding(check, Outcome.FAILED, message);
+  }
 
-    private OnboardingPreflight() {}
+  private OnboardingPreflight() {}
 }

@@ -11,31 +11,31 @@ import java.util.List;
  */
 public record RequiredPermission(String group, String resource, String verb, String name) {
 
-    /**
-     * Every permission in a ClusterRole, so that preflight checks exactly what the manifest grants.
-     */
-    public static List<RequiredPermission> of(JsonNode clusterRole) {
-        List<RequiredPermission> rights = new ArrayList<>();
-        for (JsonNode rule : clusterRole.path("rules")) {
-            JsonNode names = rule.path("resourceNames");
-            for (JsonNode group : rule.path("apiGroups")) {
-                for (JsonNode resource : rule.path("resources")) {
-                    for (JsonNode verb : rule.path("verbs")) {
-                        rights.add(
-                                new RequiredPermission(
-                                        group.asText(),
-                                        resource.asText(),
-                                        verb.asText(),
-                                        names.isEmpty() ? "" : names.get(0).asText()));
-                    }
-                }
-            }
+  /**
+   * Every permission in a ClusterRole, so that preflight checks exactly what the manifest grants.
+   */
+  public static List<RequiredPermission> of(JsonNode clusterRole) {
+    List<RequiredPermission> rights = new ArrayList<>();
+    for (JsonNode rule : clusterRole.path("rules")) {
+      JsonNode names = rule.path("resourceNames");
+      for (JsonNode group : rule.path("apiGroups")) {
+        for (JsonNode resource : rule.path("resources")) {
+          for (JsonNode verb : rule.path("verbs")) {
+            rights.add(
+                new RequiredPermission(
+                    group.asText(),
+                    resource.asText(),
+                    verb.asText(),
+                    names.isEmpty() ? "" : names.get(0).asText()));
+          }
         }
-        return List.copyOf(rights);
+      }
     }
+    return List.copyOf(rights);
+  }
 
-    @Override
-    public String toString() {
-        return verb + " " + resource + (group.isEmpty() ? "" : "." + group);
-    }
+  @Override
+  public String toString() {
+    return verb + " " + resource + (group.isEmpty() ? "" : "." + group);
+  }
 }

@@ -10,19 +10,18 @@ import java.util.Optional;
 /** Warns about nodes that would start VMs before DRBD is ready. */
 public final class StartupTaintCheck {
 
-    public static Optional<Finding> of(List<Agent> agents) {
-        List<Agent> without = agents.stream().filter(agent -> !agent.startupTaint()).toList();
-        if (without.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Finding(
-                        Check.AGENTS,
-                        Outcome.WARNING,
-                        "%d of %d node agents do not set the startup taint (for example, on %s). After a reboot, VMs can start there before DRBD has reconnected, and before Kubernetes 1.30 they can run at both sites. Set STARTUP_TAINT=on"
-                                .formatted(
-                                        without.size(), agents.size(), without.getFirst().node())));
+  public static Optional<Finding> of(List<Agent> agents) {
+    List<Agent> without = agents.stream().filter(agent -> !agent.startupTaint()).toList();
+    if (without.isEmpty()) {
+      return Optional.empty();
     }
+    return Optional.of(
+        new Finding(
+            Check.AGENTS,
+            Outcome.WARNING,
+            "%d of %d node agents do not set the startup taint (for example, on %s). After a reboot, VMs can start there before DRBD has reconnected, and before Kubernetes 1.30 they can run at both sites. Set STARTUP_TAINT=on"
+                .formatted(without.size(), agents.size(), without.getFirst().node())));
+  }
 
-    private StartupTaintCheck() {}
+  private StartupTaintCheck() {}
 }

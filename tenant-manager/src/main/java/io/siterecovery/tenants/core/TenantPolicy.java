@@ -19,74 +19,69 @@ import org.jspecify.annotations.Nullable;
  * @param platformSite whether one of its clusters may be the one that the platform itself runs on
  */
 public record TenantPolicy(
-        String isolation,
-        String protocol,
-        List<String> allowedCidrs,
-        Limits limits,
-        boolean platformSite) {
+    String isolation,
+    String protocol,
+    List<String> allowedCidrs,
+    Limits limits,
+    boolean platformSite) {
 
-    static final String PROTOCOL = ApiGroups.PREFIX + "protocol";
+  static final String PROTOCOL = ApiGroups.PREFIX + "protocol";
 
-    /** The policy of a deployment whose Namespace has not been read yet. */
-    public static final TenantPolicy DEFAULT =
-            new TenantPolicy("pooled", "C", List.of(), Limits.DEFAULTS, false);
+  /** The policy of a deployment whose Namespace has not been read yet. */
+  public static final TenantPolicy DEFAULT =
+      new TenantPolicy("pooled", "C", List.of(), Limits.DEFAULTS, false);
 
-    /** Isolation of a deployment that is being removed: no instance runs it. */
-    public static final String UNASSIGNED = "none";
+  /** Isolation of a deployment that is being removed: no instance runs it. */
+  public static final String UNASSIGNED = "none";
 
-    public static TenantPolicy of(DeploymentRequest request) {
-        return new TenantPolicy(
-                request.isolation() == null ? "pooled" : request.isolation(),
-                request.protocol() == null ? "C" : request.protocol(),
-                request.allowedCidrs() == null ? List.of() : request.allowedCidrs(),
-                Limits.orDefaults(request.limits()),
-                Boolean.TRUE.equals(request.platformSite()));
+  public static TenantPolicy of(DeploymentRequest request) {
+    return new TenantPolicy(
+        request.isolation() == null ? "pooled" : request.isolation(),
+        request.protocol() == null ? "C" : request.protocol(),
+        request.allowedCidrs() == null ? List.of() : request.allowedCidrs(),
+        Limits.orDefaults(request.limits()),
+        Boolean.TRUE.equals(request.platformSite()));
+  }
+
+  /** Reads the policy from a Namespace. Missing or invalid values fall back to the defaults. */
+  public static TenantPolicy read(
+      @Nullable Map<String, String> labels, @Nullable Map<String, String> annotations) {
+    Map<String, String> marks = annotations == null ? Map.of() : annotations;
+    String cidrs = marks.getOrDefault(ApiGroups.ALLOWED_CIDRS, "");
+    return new TenantPolicy(
+        labels == null ? "pooled" : labels.getOrDefault(ApiGroups.ISOLATION_LABEL, "pooled"),
+        marks.getOrDefault(PROTOCOL, "C"),
+        Stream.of(cidrs.split(",", -1)).map(String::strip).filter(c -> !c.isEmpty()).toList(),
+        limits(marks.get(ApiGroups.LIMITS)),
+        "true".equals(marks.get(ApiGroups.PLATFORM_SITE)));
+  }
+
+  Map<String, String> labels() {
+    return Map.of(ApiGroups.ISOLATION_LABEL, isolation);
+  }
+
+  /** The policy as Namespace annotations. An empty list of address ranges is omitted. */
+  public Map<String, String> annotations() {
+    Map<String, String> annotations = new LinkedHashMap<>();
+    annotations.put(PROTOCOL, protocol);
+    annotations.put(ApiGroups.LIMITS, ResourceJson.write(limits).toString());
+    if (!allowedCidrs.isEmpty()) {
+      annotations.put(ApiGroups.ALLOWED_CIDRS, String.join(",", allowedCidrs));
     }
-
-    /** Reads the policy from a Namespace. Missing or invalid values fall back to the defaults. */
-    public static TenantPolicy read(
-            @Nullable Map<String, String> labels, @Nullable Map<String, String> annotations) {
-        Map<String, String> marks = annotations == null ? Map.of() : annotations;
-        String cidrs = marks.getOrDefault(ApiGroups.ALLOWED_CIDRS, "");
-        return new TenantPolicy(
-                labels == null
-                        ? "pooled"
-                        : labels.getOrDefault(ApiGroups.ISOLATION_LABEL, "pooled"),
-                marks.getOrDefault(PROTOCOL, "C"),
-                Stream.of(cidrs.split(",", -1))
-                        .map(String::strip)
-                        .filter(c -> !c.isEmpty())
-                        .toList(),
-                limits(marks.get(ApiGroups.LIMITS)),
-                "true".equals(marks.get(ApiGroups.PLATFORM_SITE)));
+    if (platformSite) {
+      annotations.put(ApiGroups.PLATFORM_SITE, "true");
     }
+    return annotations;
+  }
 
-    Map<String, String> labels() {
-        return Map.of(ApiGroups.ISOLATION_LABEL, isolation);
+  private static Limits limits(@Nullable String json) {
+    if (json == null) {
+      return Limits.DEFAULTS;
     }
-
-    /** The policy as Namespace annotations. An empty list of address ranges is omitted. */
-    public Map<String, String> annotations() {
-        Map<String, String> annotations = new LinkedHashMap<>();
-        annotations.put(PROTOCOL, protocol);
-        annotations.put(ApiGroups.LIMITS, ResourceJson.write(limits).toString());
-        if (!allowedCidrs.isEmpty()) {
-            annotations.put(ApiGroups.ALLOWED_CIDRS, String.join(",", allowedCidrs));
-        }
-        if (platformSite) {
-            annotations.put(ApiGroups.PLATFORM_SITE, "true");
-        }
-        return annotations;
+    try {
+      return Limits.orDefaults(ResourceJson.mapper().readValue(json, Limits.class));
+    } catch (JsonProcessingException e) {
+      return Limits.DEFAULTS;
     }
-
-    private static Limits limits(@Nullable String json) {
-        if (json == null) {
-            return Limits.DEFAULTS;
-        }
-        try {
-            return Limits.orDefaults(ResourceJson.mapper().readValue(json, Limits.class));
-        } catch (JsonProcessingException e) {
-            return Limits.DEFAULTS;
-        }
-    }
+  }
 }

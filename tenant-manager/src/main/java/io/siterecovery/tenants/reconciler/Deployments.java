@@ -35,256 +35,248 @@ import org.slf4j.LoggerFactory;
  */
 public final class Deployments {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Deployments.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Deployments.class);
 
-    /** Labels the Secret that stores a request. */
-    static final String REQUEST_LABEL = ApiGroups.PREFIX + "order";
+  /** Labels the Secret that stores a request. */
+  static final String REQUEST_LABEL = ApiGroups.PREFIX + "order";
 
-    private static final int SITE_ID_LENGTH = 12;
-    private static final String PREFIX = "dr-";
+  private static final int SITE_ID_LENGTH = 12;
+  private static final String PREFIX = "dr-";
 
-    private final KubernetesApi quorum;
-    private final String platformNamespace;
-    private final SortedMap<String, JsonNode> namespaces = new ConcurrentSkipListMap<>();
-    private final SortedMap<String, JsonNode> zones = new ConcurrentSkipListMap<>();
-    private final SortedMap<String, JsonNode> requests = new ConcurrentSkipListMap<>();
-    private final Set<Map<String, JsonNode>> listedKinds =
-            Collections.newSetFromMap(new IdentityHashMap<>());
-    private final List<Watch> watches = new ArrayList<>();
-    private volatile boolean complete;
-    private Runnable allKnown = () -> {};
+  private final KubernetesApi quorum;
+  private final String platformNamespace;
+  private final SortedMap<String, JsonNode> namespaces = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, JsonNode> zones = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, JsonNode> requests = new ConcurrentSkipListMap<>();
+  private final Set<Map<String, JsonNode>> listedKinds =
+      Collections.newSetFromMap(new IdentityHashMap<>());
+  private final List<Watch> watches = new ArrayList<>();
+  private volatile boolean complete;
+  private Runnable allKnown = () -> {};
 
-    Deployments(KubernetesApi quorum, String platformNamespace) {
-        this.quorum = quorum;
-        this.platformNamespace = platformNamespace;
+  Deployments(KubernetesApi quorum, String platformNamespace) {
+    this.quorum = quorum;
+    this.platformNamespace = platformNamespace;
+  }
+
+  /**
+   * Starts the watches.
+   *
+   * @param changed called with the name of each changed deployment, once all are listed
+   * @param allKnown called once all are listed
+   */
+  void follow(Consumer<String> changed, Runnable allKnown) {
+    this.allKnown = allKnown;
+    watches.add(
+        quorum.follow(
+            ResourceKind.NAMESPACE,
+            null,
+            Selector.labels(ApiGroups.DEPLOYMENT_LABEL),
+            new Store(namespaces, changed) {
+              @Override
+              Optional<String> deployment(JsonNode object) {
+                return deploymentOf(name(object));
+              }
+            }));
+    watches.add(
+        quorum.follow(
+            ResourceKind.PROTECTION_ZONE,
+            null,
+            Selector.ALL,
+            new Store(zones, changed) {
+              @Override
+              Optional<String> deployment(JsonNode object) {
+                return deploymentOf(object.at("/metadata/namespace").asText());
+              }
+            }));
+    watches.add(
+        quorum.follow(
+            ResourceKind.SECRET,
+            platformNamespace,
+            Selector.labels(REQUEST_LABEL),
+            new Store(requests, changed) {
+              @Override
+              Optional<String> deployment(JsonNode object) {
+                return Optional.of(
+                    object.path("metadata").path("labels").path(REQUEST_LABEL).asText());
+              }
+            }));
+  }
+
+  void stop() {
+    watches.forEach(Watch::close);
+  }
+
+  /** Whether all objects have been listed. */
+  public boolean complete() {
+    return complete;
+  }
+
+  /** The names of all existing and requested deployments, sorted. */
+  public SortedSet<String> names() {
+    SortedSet<String> names = new TreeSet<>(zones.keySet());
+    names.addAll(requests.keySet());
+    return names;
+  }
+
+  public Optional<JsonNode> namespace(String deployment) {
+    return Optional.ofNullable(namespaces.get(deployment));
+  }
+
+  /** The zone with the clusters that the platform has recorded, whatever a tenant has written. */
+  public Optional<JsonNode> zone(String deployment) {
+    try {
+      ReplacedSites recorded =
+          namespace(deployment).map(SiteRecords::in).orElse(ReplacedSites.NONE);
+      return storedZone(deployment).map(recorded::pin);
+    } catch (IllegalArgumentException reportedByTheReconciler) {
+      return storedZone(deployment);
+    }
+  }
+
+  Optional<JsonNode> storedZone(String deployment) {
+    return Optional.ofNullable(zones.get(deployment));
+  }
+
+  private Stream<JsonNode> allZones() {
+    return zones.keySet().stream().flatMap(deployment -> zone(deployment).stream());
+  }
+
+  public Optional<JsonNode> request(String deployment) {
+    return Optional.ofNullable(requests.get(deployment));
+  }
+
+  /** Caches a request that was just written, before the watch delivers it. */
+  void cacheRequest(String deployment, JsonNode secret) {
+    requests.put(deployment, secret);
+  }
+
+  /** Ids of the physical clusters that a deployment's zone names. */
+  static Set<String> sites(JsonNode zone) {
+    Set<String> sites = new TreeSet<>();
+    for (SiteRole role : SiteRole.values()) {
+      siteOf(zone, role).ifPresent(sites::add);
+    }
+    return sites;
+  }
+
+  /** Id of one of a deployment's physical clusters, if its zone names it. */
+  public static Optional<String> siteOf(JsonNode zone, SiteRole role) {
+    return siteOf(zone.path("spec").path(role.value()).path("clusterId").asText(""));
+  }
+
+  static Optional<String> siteOf(String uid) {
+    return uid.length() < SITE_ID_LENGTH
+        ? Optional.empty()
+        : Optional.of(uid.substring(0, SITE_ID_LENGTH));
+  }
+
+  /**
+   * Whether no deployment uses a physical cluster. A deployment whose zone does not name both
+   * clusters yet may use any.
+   */
+  boolean isUnused(String site) {
+    return allZones()
+        .map(Deployments::sites)
+        .noneMatch(used -> used.size() < SiteRole.values().length || used.contains(site));
+  }
+
+  /**
+   * Why a deployment cannot be allocated the namespaces in its zone; empty if it can.
+   *
+   * @param zone current or proposed
+   */
+  public Optional<String> refusal(JsonNode zone) {
+    return NamespaceAllocation.of(zone).refusal(allZones().map(NamespaceAllocation::of).toList());
+  }
+
+  static Optional<String> deploymentOf(String namespace) {
+    return namespace.startsWith(PREFIX) && namespace.length() > PREFIX.length()
+        ? Optional.of(namespace.substring(PREFIX.length()))
+        : Optional.empty();
+  }
+
+  private static String name(JsonNode object) {
+    return object.at("/metadata/name").asText();
+  }
+
+  /** Stores the objects of one kind by deployment. */
+  private abstract class Store implements Follower {
+
+    private final Map<String, JsonNode> objects;
+    private final Consumer<String> changed;
+
+    Store(Map<String, JsonNode> objects, Consumer<String> changed) {
+      this.objects = objects;
+      this.changed = changed;
     }
 
-    /**
-     * Starts the watches.
-     *
-     * @param changed called with the name of each changed deployment, once all are listed
-     * @param allKnown called once all are listed
-     */
-    void follow(Consumer<String> changed, Runnable allKnown) {
-        this.allKnown = allKnown;
-        watches.add(
-                quorum.follow(
-                        ResourceKind.NAMESPACE,
-                        null,
-                        Selector.labels(ApiGroups.DEPLOYMENT_LABEL),
-                        new Store(namespaces, changed) {
-                            @Override
-                            Optional<String> deployment(JsonNode object) {
-                                return deploymentOf(name(object));
-                            }
-                        }));
-        watches.add(
-                quorum.follow(
-                        ResourceKind.PROTECTION_ZONE,
-                        null,
-                        Selector.ALL,
-                        new Store(zones, changed) {
-                            @Override
-                            Optional<String> deployment(JsonNode object) {
-                                return deploymentOf(object.at("/metadata/namespace").asText());
-                            }
-                        }));
-        watches.add(
-                quorum.follow(
-                        ResourceKind.SECRET,
-                        platformNamespace,
-                        Selector.labels(REQUEST_LABEL),
-                        new Store(requests, changed) {
-                            @Override
-                            Optional<String> deployment(JsonNode object) {
-                                return Optional.of(
-                                        object.path("metadata")
-                                                .path("labels")
-                                                .path(REQUEST_LABEL)
-                                                .asText());
-                            }
-                        }));
+    abstract Optional<String> deployment(JsonNode object);
+
+    @Override
+    public void observed(GenericKubernetesResource object) {
+      JsonNode tree = KubernetesJson.tree(object);
+      deployment(tree)
+          .ifPresent(
+              deployment -> {
+                objects.put(deployment, tree);
+                notifyChanged(deployment);
+              });
     }
 
-    void stop() {
-        watches.forEach(Watch::close);
+    @Override
+    public void vanished(String namespace, String name) {
+      Optional<String> gone =
+          objects.entrySet().stream()
+              .filter(
+                  entry ->
+                      name(entry.getValue()).equals(name)
+                          && entry
+                              .getValue()
+                              .at("/metadata/namespace")
+                              .asText("")
+                              .equals(namespace == null ? "" : namespace))
+              .map(Map.Entry::getKey)
+              .findFirst();
+      gone.ifPresent(
+          deployment -> {
+            objects.remove(deployment);
+            notifyChanged(deployment);
+          });
     }
 
-    /** Whether all objects have been listed. */
-    public boolean complete() {
-        return complete;
+    @Override
+    public void listed() {
+      listedKinds.add(objects);
+      if (listedKinds.size() == 3 && !complete) {
+        complete = true;
+        names().forEach(changed);
+        allKnown.run();
+      }
     }
 
-    /** The names of all existing and requested deployments, sorted. */
-    public SortedSet<String> names() {
-        SortedSet<String> names = new TreeSet<>(zones.keySet());
-        names.addAll(requests.keySet());
-        return names;
+    @Override
+    public void lost(KubernetesFailure failure) {
+      LOG.atWarn().addKeyValue("reason", failure.reason()).log("deployment watch interrupted");
     }
 
-    public Optional<JsonNode> namespace(String deployment) {
-        return Optional.ofNullable(namespaces.get(deployment));
+    private void notifyChanged(String deployment) {
+      if (complete) {
+        changed.accept(deployment);
+      }
     }
+  }
 
-    /** The zone with the clusters that the platform has recorded, whatever a tenant has written. */
-    public Optional<JsonNode> zone(String deployment) {
-        try {
-            ReplacedSites recorded =
-                    namespace(deployment).map(SiteRecords::in).orElse(ReplacedSites.NONE);
-            return storedZone(deployment).map(recorded::pin);
-        } catch (IllegalArgumentException reportedByTheReconciler) {
-            return storedZone(deployment);
-        }
-    }
+  /** The name of the Secret that stores a request. */
+  static String requestSecretName(String deployment) {
+    return "order-" + deployment;
+  }
 
-    Optional<JsonNode> storedZone(String deployment) {
-        return Optional.ofNullable(zones.get(deployment));
-    }
+  String platformNamespace() {
+    return platformNamespace;
+  }
 
-    private Stream<JsonNode> allZones() {
-        return zones.keySet().stream().flatMap(deployment -> zone(deployment).stream());
-    }
-
-    public Optional<JsonNode> request(String deployment) {
-        return Optional.ofNullable(requests.get(deployment));
-    }
-
-    /** Caches a request that was just written, before the watch delivers it. */
-    void cacheRequest(String deployment, JsonNode secret) {
-        requests.put(deployment, secret);
-    }
-
-    /** Ids of the physical clusters that a deployment's zone names. */
-    static Set<String> sites(JsonNode zone) {
-        Set<String> sites = new TreeSet<>();
-        for (SiteRole role : SiteRole.values()) {
-            siteOf(zone, role).ifPresent(sites::add);
-        }
-        return sites;
-    }
-
-    /** Id of one of a deployment's physical clusters, if its zone names it. */
-    public static Optional<String> siteOf(JsonNode zone, SiteRole role) {
-        return siteOf(zone.path("spec").path(role.value()).path("clusterId").asText(""));
-    }
-
-    static Optional<String> siteOf(String uid) {
-        return uid.length() < SITE_ID_LENGTH
-                ? Optional.empty()
-                : Optional.of(uid.substring(0, SITE_ID_LENGTH));
-    }
-
-    /**
-     * Whether no deployment uses a physical cluster. A deployment whose zone does not name both
-     * clusters yet may use any.
-     */
-    boolean isUnused(String site) {
-        return allZones()
-                .map(Deployments::sites)
-                .noneMatch(used -> used.size() < SiteRole.values().length || used.contains(site));
-    }
-
-    /**
-     * Why a deployment cannot be allocated the namespaces in its zone; empty if it can.
-     *
-     * @param zone current or proposed
-     */
-    public Optional<String> refusal(JsonNode zone) {
-        return NamespaceAllocation.of(zone)
-                .refusal(allZones().map(NamespaceAllocation::of).toList());
-    }
-
-    static Optional<String> deploymentOf(String namespace) {
-        return namespace.startsWith(PREFIX) && namespace.length() > PREFIX.length()
-                ? Optional.of(namespace.substring(PREFIX.length()))
-                : Optional.empty();
-    }
-
-    private static String name(JsonNode object) {
-        return object.at("/metadata/name").asText();
-    }
-
-    /** Stores the objects of one kind by deployment. */
-    private abstract class Store implements Follower {
-
-        private final Map<String, JsonNode> objects;
-        private final Consumer<String> changed;
-
-        Store(Map<String, JsonNode> objects, Consumer<String> changed) {
-            this.objects = objects;
-            this.changed = changed;
-        }
-
-        abstract Optional<String> deployment(JsonNode object);
-
-        @Override
-        public void observed(GenericKubernetesResource object) {
-            JsonNode tree = KubernetesJson.tree(object);
-            deployment(tree)
-                    .ifPresent(
-                            deployment -> {
-                                objects.put(deployment, tree);
-                                notifyChanged(deployment);
-                            });
-        }
-
-        @Override
-        public void vanished(String namespace, String name) {
-            Optional<String> gone =
-                    objects.entrySet().stream()
-                            .filter(
-                                    entry ->
-                                            name(entry.getValue()).equals(name)
-                                                    && entry.getValue()
-                                                            .at("/metadata/namespace")
-                                                            .asText("")
-                                                            .equals(
-                                                                    namespace == null
-                                                                            ? ""
-                                                                            : namespace))
-                            .map(Map.Entry::getKey)
-                            .findFirst();
-            gone.ifPresent(
-                    deployment -> {
-                        objects.remove(deployment);
-                        notifyChanged(deployment);
-                    });
-        }
-
-        @Override
-        public void listed() {
-            listedKinds.add(objects);
-            if (listedKinds.size() == 3 && !complete) {
-                complete = true;
-                names().forEach(changed);
-                allKnown.run();
-            }
-        }
-
-        @Override
-        public void lost(KubernetesFailure failure) {
-            LOG.atWarn()
-                    .addKeyValue("reason", failure.reason())
-                    .log("deployment watch interrupted");
-        }
-
-        private void notifyChanged(String deployment) {
-            if (complete) {
-                changed.accept(deployment);
-            }
-        }
-    }
-
-    /** The name of the Secret that stores a request. */
-    static String requestSecretName(String deployment) {
-        return "order-" + deployment;
-    }
-
-    String platformNamespace() {
-        return platformNamespace;
-    }
-
-    static boolean isBeingDeleted(JsonNode object) {
-        return object.at("/metadata/deletionTimestamp").isTextual();
-    }
+  static boolean isBeingDeleted(JsonNode object) {
+    return object.at("/metadata/deletionTimestamp").isTextual();
+  }
 }

@@ -10,37 +10,34 @@ import org.apache.kafka.common.errors.TimeoutException;
  * assigned no deployments, so it cannot report the outage itself.
  */
 record KafkaOutages(Deployments deployments, ZoneWrites zones) {
-    /** Runs requests to the brokers, and reports whether they responded. */
-    <T> T during(Supplier<T> requests) {
-        T result;
-        try {
-            result = requests.get();
-        } catch (TimeoutException e) {
-            report(false);
-            throw e;
-        }
-        report(true);
-        return result;
+  /** Runs requests to the brokers, and reports whether they responded. */
+  <T> T during(Supplier<T> requests) {
+    T result;
+    try {
+      result = requests.get();
+    } catch (TimeoutException e) {
+      report(false);
+      throw e;
     }
+    report(true);
+    return result;
+  }
 
-    private void report(boolean reachable) {
-        for (String name : deployments.names()) {
-            deployments
-                    .zone(name)
-                    .filter(zone -> !reachable || hasOurCondition(zone))
-                    .ifPresent(
-                            zone ->
-                                    zones.change(
-                                            zone,
-                                            (status, now) ->
-                                                    ZoneProgress.withKafka(
-                                                            status, reachable, now)));
-        }
+  private void report(boolean reachable) {
+    for (String name : deployments.names()) {
+      deployments
+          .zone(name)
+          .filter(zone -> !reachable || hasOurCondition(zone))
+          .ifPresent(
+              zone ->
+                  zones.change(
+                      zone, (status, now) -> ZoneProgress.withKafka(status, reachable, now)));
     }
+  }
 
-    private static boolean hasOurCondition(JsonNode zone) {
-        return zone.at("/status/conditions")
-                .findValuesAsText("reason")
-                .contains(ZoneProgress.NO_BROKER);
-    }
+  private static boolean hasOurCondition(JsonNode zone) {
+    return zone.at("/status/conditions")
+        .findValuesAsText("reason")
+        .contains(ZoneProgress.NO_BROKER);
+  }
 }

@@ -17,44 +17,42 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AgentHeartbeatsTest {
 
-    /** A TimeoutException is no RuntimeException, although awaiting a future can throw it. */
-    @Test
-    void a_topic_that_is_not_read_in_time_yields_no_heartbeats() {
-        Subscription late = new Reading(Future.failedFuture(new TimeoutException("late")));
-        assertThat(new AgentHeartbeats((topic, tenant, handler) -> late).at("a-site")).isEmpty();
+  /** A TimeoutException is no RuntimeException, although awaiting a future can throw it. */
+  @Test
+  void a_topic_that_is_not_read_in_time_yields_no_heartbeats() {
+    Subscription late = new Reading(Future.failedFuture(new TimeoutException("late")));
+    assertThat(new AgentHeartbeats((topic, tenant, handler) -> late).at("a-site")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Following,       9.3.3",
+    ",                9.3.3",
+    "NoKernelModule,  not loaded",
+    "OldKernelModule, 8.4",
+    "Failing,         unreadable"
+  })
+  void the_state_of_the_stream_overrules_the_last_version(String stream, String drbd) {
+    Map<String, String> versions = Map.of("drbd-kernel", "9.3.3");
+    AgentBeat heartbeat =
+        new AgentBeat("n1", "run", 0, false, Instant.EPOCH, versions, null, stream, null);
+    EventReader reader =
+        (topic, _, handler) -> {
+          handler.handle(new ReceivedEvent(topic, "n1", 0, Instant.EPOCH, heartbeat, Map.of(), 0));
+          return new Reading(Future.succeededFuture());
+        };
+    assertThat(new AgentHeartbeats(reader).at("0123456789ab"))
+        .extracting(Agent::drbd)
+        .containsExactly(drbd);
+  }
+
+  private record Reading(Future<Void> caughtUp) implements Subscription {
+    @Override
+    public long position() {
+      return 0;
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "Following,       9.3.3",
-        ",                9.3.3",
-        "NoKernelModule,  not loaded",
-        "OldKernelModule, 8.4",
-        "Failing,         unreadable"
-    })
-    void the_state_of_the_stream_overrules_the_last_version(String stream, String drbd) {
-        Map<String, String> versions = Map.of("drbd-kernel", "9.3.3");
-        AgentBeat heartbeat =
-                new AgentBeat("n1", "run", 0, false, Instant.EPOCH, versions, null, stream, null);
-        EventReader reader =
-                (topic, _, handler) -> {
-                    handler.handle(
-                            new ReceivedEvent(
-                                    topic, "n1", 0, Instant.EPOCH, heartbeat, Map.of(), 0));
-                    return new Reading(Future.succeededFuture());
-                };
-        assertThat(new AgentHeartbeats(reader).at("0123456789ab"))
-                .extracting(Agent::drbd)
-                .containsExactly(drbd);
-    }
-
-    private record Reading(Future<Void> caughtUp) implements Subscription {
-        @Override
-        public long position() {
-            return 0;
-        }
-
-        @Override
-        public void close() {}
-    }
+    @Override
+    public void close() {}
+  }
 }

@@ -19,57 +19,57 @@ import org.junit.jupiter.api.Test;
 
 class DeploymentsTest {
 
-    private static final String SHARED = "aaaaaaaaaaaa";
-    private static final String EDITED = "bbbbbbbbbbbb";
+  private static final String SHARED = "aaaaaaaaaaaa";
+  private static final String EDITED = "bbbbbbbbbbbb";
 
-    private final Map<ResourceKind, Follower> followers = new HashMap<>();
+  private final Map<ResourceKind, Follower> followers = new HashMap<>();
 
-    @Test
-    void an_edited_clusterId_does_not_obtain_the_namespace_of_another_deployment() {
-        Deployments deployments = new Deployments(quorum(), "site-recovery");
-        deployments.follow(_ -> {}, () -> {});
-        observeNamespace("first", SHARED);
-        observeNamespace("second", SHARED);
+  @Test
+  void an_edited_clusterId_does_not_obtain_the_namespace_of_another_deployment() {
+    Deployments deployments = new Deployments(quorum(), "site-recovery");
+    deployments.follow(_ -> {}, () -> {});
+    observeNamespace("first", SHARED);
+    observeNamespace("second", SHARED);
 
-        observeZone("first", SHARED);
-        observeZone("second", EDITED);
+    observeZone("first", SHARED);
+    observeZone("second", EDITED);
 
-        assertThat(deployments.zone("second").flatMap(deployments::refusal).orElse(""))
-                .contains("namespace shop of cluster east belongs to another deployment");
-    }
+    assertThat(deployments.zone("second").flatMap(deployments::refusal).orElse(""))
+        .contains("namespace shop of cluster east belongs to another deployment");
+  }
 
-    /** A zone that requests the namespace shop. Of two such zones, the first by name gets it. */
-    private void observeZone(String name, String primaryId) {
-        ObjectNode zone = KubernetesJson.mapper().createObjectNode();
-        zone.putObject("metadata").put("name", name).put("namespace", "dr-" + name);
-        zone.withObject("/spec/primary").put("name", "east").put("clusterId", primaryId);
-        zone.withObject("/spec/dr").put("name", "west").put("clusterId", name + "-standby-site");
-        zone.withArray("/spec/namespaces").add("shop");
-        observe(ResourceKind.PROTECTION_ZONE, zone);
-    }
+  /** A zone that requests the namespace shop. Of two such zones, the first by name gets it. */
+  private void observeZone(String name, String primaryId) {
+    ObjectNode zone = KubernetesJson.mapper().createObjectNode();
+    zone.putObject("metadata").put("name", name).put("namespace", "dr-" + name);
+    zone.withObject("/spec/primary").put("name", "east").put("clusterId", primaryId);
+    zone.withObject("/spec/dr").put("name", "west").put("clusterId", name + "-standby-site");
+    zone.withArray("/spec/namespaces").add("shop");
+    observe(ResourceKind.PROTECTION_ZONE, zone);
+  }
 
-    private void observeNamespace(String name, String recordedId) {
-        ObjectNode namespace = KubernetesJson.mapper().createObjectNode();
-        ObjectNode metadata = namespace.putObject("metadata").put("name", "dr-" + name);
-        metadata.putObject("labels").put(ApiGroups.DEPLOYMENT_LABEL, name);
-        ReplacedSites recorded = ReplacedSites.NONE.identified("primary", recordedId);
-        metadata.putObject("annotations").put(ApiGroups.REPLACED_SITES, recorded.annotation());
-        observe(ResourceKind.NAMESPACE, namespace);
-    }
+  private void observeNamespace(String name, String recordedId) {
+    ObjectNode namespace = KubernetesJson.mapper().createObjectNode();
+    ObjectNode metadata = namespace.putObject("metadata").put("name", "dr-" + name);
+    metadata.putObject("labels").put(ApiGroups.DEPLOYMENT_LABEL, name);
+    ReplacedSites recorded = ReplacedSites.NONE.identified("primary", recordedId);
+    metadata.putObject("annotations").put(ApiGroups.REPLACED_SITES, recorded.annotation());
+    observe(ResourceKind.NAMESPACE, namespace);
+  }
 
-    private void observe(ResourceKind kind, ObjectNode object) {
-        Objects.requireNonNull(followers.get(kind)).observed(KubernetesJson.object(object));
-    }
+  private void observe(ResourceKind kind, ObjectNode object) {
+    Objects.requireNonNull(followers.get(kind)).observed(KubernetesJson.object(object));
+  }
 
-    /** A cluster that only accepts watches. */
-    private KubernetesApi quorum() {
-        InvocationHandler follow =
-                (_, _, arguments) -> {
-                    followers.put((ResourceKind) arguments[0], (Follower) arguments[3]);
-                    return (Watch) () -> {};
-                };
-        return (KubernetesApi)
-                Proxy.newProxyInstance(
-                        getClass().getClassLoader(), new Class<?>[] {KubernetesApi.class}, follow);
-    }
+  /** A cluster that only accepts watches. */
+  private KubernetesApi quorum() {
+    InvocationHandler follow =
+        (_, _, arguments) -> {
+          followers.put((ResourceKind) arguments[0], (Follower) arguments[3]);
+          return (Watch) () -> {};
+        };
+    return (KubernetesApi)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {KubernetesApi.class}, follow);
+  }
 }

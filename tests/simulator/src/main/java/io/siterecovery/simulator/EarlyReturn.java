@@ -13,34 +13,34 @@ import io.siterecovery.simulator.world.World;
  */
 final class EarlyReturn {
 
-    /** Nodes are untainted and VMs start within this time, unless something prevents it. */
-    private static final long AFTERWARDS = 30 * EventQueue.SECOND;
+  /** Nodes are untainted and VMs start within this time, unless something prevents it. */
+  private static final long AFTERWARDS = 30 * EventQueue.SECOND;
 
-    private final EventQueue events;
-    private final World world;
-    private final ControlPlane control;
+  private final EventQueue events;
+  private final World world;
+  private final ControlPlane control;
 
-    private final long away;
+  private final long away;
 
-    EarlyReturn(EventQueue events, RandomSource random, World world, ControlPlane control) {
-        this.events = events;
-        this.world = world;
-        this.control = control;
+  EarlyReturn(EventQueue events, RandomSource random, World world, ControlPlane control) {
+    this.events = events;
+    this.world = world;
+    this.control = control;
 
-        this.away = random.between(1, 300) * EventQueue.SECOND;
-    }
+    this.away = random.between(1, 300) * EventQueue.SECOND;
+  }
 
-    void begin() {
-        control.processes().forEach(Process::kill);
-        world.delayFacts();
-        events.after(away, control::start);
-        world.add(Quirk.TWO_PRIMARIES);
-        world.hosts().agents().breakDown();
-        events.after(length(), world.hosts().agents()::repair);
-    }
+  void begin() {
+    control.processes().forEach(Process::kill);
+    world.delayFacts();
+    events.after(away, control::start);
+    world.add(Quirk.TWO_PRIMARIES);
+    world.hosts().agents().breakDown();
+    events.after(length(), world.hosts().agents()::repair);
+  }
 
-    /** Time from the return until its consequences are visible. */
-    long length() {
-        return away + AFTERWARDS;
-    }
+  /** Time from the return until its consequences are visible. */
+  long length() {
+    return away + AFTERWARDS;
+  }
 }

@@ -32,118 +32,115 @@ import java.util.TreeMap;
 /** Counts the writes and decisions until new groups are protected. */
 final class NewGroups implements WriteInterceptor {
 
-    /** The name under which the decisions are counted. */
-    static final String DECISIONS = "decisions";
+  /** The name under which the decisions are counted. */
+  static final String DECISIONS = "decisions";
 
-    private static final long SECOND = EventQueue.SECOND;
-    private static final long QUIET = 9 * SECOND;
+  private static final long SECOND = EventQueue.SECOND;
+  private static final long QUIET = 9 * SECOND;
 
-    /** Time limit, so that a control plane that never stops writing fails the run. */
-    private static final long MAX = 600 * SECOND;
+  /** Time limit, so that a control plane that never stops writing fails the run. */
+  private static final long MAX = 600 * SECOND;
 
-    private static final long SEED = 1;
+  private static final long SEED = 1;
 
-    private final EventQueue events = new EventQueue();
-    private final RunTrace trace = new RunTrace(events, false);
-    private final Map<String, Integer> counts = new TreeMap<>();
-    private final Layout layout;
-    private final World world;
-    private final ControlPlane control;
-    private long lastWrite;
+  private final EventQueue events = new EventQueue();
+  private final RunTrace trace = new RunTrace(events, false);
+  private final Map<String, Integer> counts = new TreeMap<>();
+  private final Layout layout;
+  private final World world;
+  private final ControlPlane control;
+  private long lastWrite;
 
-    /**
-     * @param task CPU time of each control plane task
-     */
-    NewGroups(int groups, int vms, Duration task) {
-        RandomSource random = new RandomSource(SEED);
-        layout = Layout.unprotected(groups, vms);
-        world = new World(layout, events, random.fork(), trace);
-        control =
-                new ControlPlane(
-                        events,
-                        random.fork(),
-                        trace,
-                        new ProcessEnvironment(
-                                world,
-                                new Network(random.fork()),
-                                this,
-                                new Counting(task),
-                                () -> 0,
-                                () -> 0,
-                                (_, _, _) -> {},
-                                (_, _, _) -> {}));
+  /**
+   * @param task CPU time of each control plane task
+   */
+  NewGroups(int groups, int vms, Duration task) {
+    RandomSource random = new RandomSource(SEED);
+    layout = Layout.unprotected(groups, vms);
+    world = new World(layout, events, random.fork(), trace);
+    control =
+        new ControlPlane(
+            events,
+            random.fork(),
+            trace,
+            new ProcessEnvironment(
+                world,
+                new Network(random.fork()),
+                this,
+                new Counting(task),
+                () -> 0,
+                () -> 0,
+                (_, _, _) -> {},
+                (_, _, _) -> {}));
+  }
+
+  /** Returns the counts as the results of the outcome. */
+  Outcome run() {
+    for (Group group : layout.groups()) {
+      ObjectKey key = new ObjectKey(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
+      world.at(World.EAST).delete(Author.ofUser("owner"), key, null);
     }
-
-    /** Returns the counts as the results of the outcome. */
-    Outcome run() {
-        for (Group group : layout.groups()) {
-            ObjectKey key =
-                    new ObjectKey(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
-            world.at(World.EAST).delete(Author.ofUser("owner"), key, null);
-        }
-        control.start();
-        until(20 * SECOND);
-        counts.clear();
-        lastWrite = events.micros();
-        layout.groups().forEach(group -> world.writeGroup(group, group.members()));
-        long latest = events.micros() + MAX;
-        while (isBusy() && events.micros() < latest) {
-            until(events.micros() + SECOND);
-        }
-        Optional<Violation> endless =
-                isBusy()
-                        ? Optional.of(
-                                new Violation(
-                                        "NoWritesWhenIdle",
-                                        "the control plane is still writing: " + counts))
-                        : Optional.empty();
-        return new Outcome(SEED, endless, 0, lastWrite / 1e6, counts, List.of());
+    control.start();
+    until(20 * SECOND);
+    counts.clear();
+    lastWrite = events.micros();
+    layout.groups().forEach(group -> world.writeGroup(group, group.members()));
+    long latest = events.micros() + MAX;
+    while (isBusy() && events.micros() < latest) {
+      until(events.micros() + SECOND);
     }
+    Optional<Violation> endless =
+        isBusy()
+            ? Optional.of(
+                new Violation("NoWritesWhenIdle", "the control plane is still writing: " + counts))
+            : Optional.empty();
+    return new Outcome(SEED, endless, 0, lastWrite / 1e6, counts, List.of());
+  }
 
-    private boolean isBusy() {
-        return events.micros() - lastWrite < QUIET;
+  private boolean isBusy() {
+    return events.micros() - lastWrite < QUIET;
+  }
+
+  private void until(long micros) {
+    boolean more = true;
+    while (more) {
+      more = events.step(micros);
     }
+  }
 
-    private void until(long micros) {
-        boolean more = true;
-        while (more) {
-            more = events.step(micros);
-        }
+  @Override
+  public Action beforeWrite(Process process, String cluster, Write write) {
+    lastWrite = events.micros();
+    count(cluster + " " + write.verb() + " " + write.key().kind().kind());
+    return Action.GO_ON;
+  }
+
+  private void count(String what) {
+    counts.merge(what, 1, Integer::sum);
+  }
+
+  private final class Counting implements Bugs {
+
+    private final Duration task;
+
+    Counting(Duration task) {
+      this.task = task;
     }
 
     @Override
-    public Action beforeWrite(Process process, String cluster, Write write) {
-        lastWrite = events.micros();
-        count(cluster + " " + write.verb() + " " + write.key().kind().kind());
-        return Action.GO_ON;
+    public TenantExecutor turns(TenantExecutor original) {
+      return task.isZero() ? original : new SlowProcessor(original, task);
     }
 
-    private void count(String what) {
-        counts.merge(what, 1, Integer::sum);
-    }
-
-    private final class Counting implements Bugs {
-
-        private final Duration task;
-
-        Counting(Duration task) {
-            this.task = task;
-        }
-
+    @Override
+    public Decisions decisions(Decisions original) {
+      return new AlteredDecisions(original) {
         @Override
-        public TenantExecutor turns(TenantExecutor original) {
-            return task.isZero() ? original : new SlowProcessor(original, task);
+        public GroupDecision group(GroupObservation observed) {
+          count(DECISIONS);
+          return super.group(observed);
         }
-
-        @Override
-        public Decisions decisions(Decisions original) {
-            return new AlteredDecisions(original) {
-                @Override
-                public GroupDecision group(GroupObservation observed) {
-                    count(DECISIONS);
-                    return super.group(observed);
-                }
-            };
-        }
+      };
     }
+  }
 }

@@ -15,58 +15,58 @@ import java.util.regex.Pattern;
  */
 record NodeShell(World world, RunTrace trace) {
 
-    private static final String DRBDADM = "drbdadm [\\w-]+(?: --[\\w=-]+)* [\\w:-]*\\w";
-    private static final Pattern LINE =
-            Pattern.compile("on ([\\w-]+): (%1$s(?: && %1$s)*)".formatted(DRBDADM));
-    private static final Pattern PARTS =
-            Pattern.compile("drbdadm (.+?)(?: --start=\\d+)? ([\\w-]+)(?::([\\w-]+))?");
+  private static final String DRBDADM = "drbdadm [\\w-]+(?: --[\\w=-]+)* [\\w:-]*\\w";
+  private static final Pattern LINE =
+      Pattern.compile("on ([\\w-]+): (%1$s(?: && %1$s)*)".formatted(DRBDADM));
+  private static final Pattern PARTS =
+      Pattern.compile("drbdadm (.+?)(?: --start=\\d+)? ([\\w-]+)(?::([\\w-]+))?");
 
-    /** Returns whether the text has any commands. */
-    boolean runAll(String text) {
-        Matcher lines = LINE.matcher(text);
-        boolean any = false;
-        while (lines.find()) {
-            any = true;
-            String line = lines.group();
-            trace.log("user", () -> line);
-            for (String command : lines.group(2).split(" && ", -1)) {
-                if (!run(lines.group(1), command)) {
-                    break;
-                }
-            }
+  /** Returns whether the text has any commands. */
+  boolean runAll(String text) {
+    Matcher lines = LINE.matcher(text);
+    boolean any = false;
+    while (lines.find()) {
+      any = true;
+      String line = lines.group();
+      trace.log("user", () -> line);
+      for (String command : lines.group(2).split(" && ", -1)) {
+        if (!run(lines.group(1), command)) {
+          break;
         }
-        return any;
+      }
     }
+    return any;
+  }
 
-    private boolean run(String node, String command) {
-        Matcher parts = PARTS.matcher(command);
-        DrbdResource disk = parts.matches() ? world.resources().get(parts.group(2)) : null;
-        if (disk == null || !disk.isOn(node) || !disk.on(node).isUp()) {
-            return false;
-        }
-        DrbdCommands drbd = disk.commands();
-        Replica replica = disk.on(node);
-        List<Replica> peers =
-                parts.group(3) == null
-                        ? disk.replicas().stream().filter(r -> !r.equals(replica)).toList()
-                        : List.of(disk.on(parts.group(3)));
-        return switch (parts.group(1)) {
-            case "secondary" -> drbd.secondary(replica);
-            case "secondary --force" -> {
-                drbd.forceSecondary(replica);
-                yield true;
-            }
-            case "disconnect" -> {
-                peers.forEach(peer -> drbd.disconnect(replica, peer));
-                yield true;
-            }
-            case "connect" -> peers.stream().allMatch(peer -> drbd.connect(replica, peer, false));
-            case "connect --discard-my-data" ->
-                    peers.stream().allMatch(peer -> drbd.connect(replica, peer, true));
-            case "verify" -> drbd.verify(replica, peers.getFirst());
-            case "invalidate-remote --reset-bitmap=no" -> drbd.resync(replica, peers.getFirst());
-            // A forced promotion needs a decision about the source, which Rescuer makes.
-            default -> false;
-        };
+  private boolean run(String node, String command) {
+    Matcher parts = PARTS.matcher(command);
+    DrbdResource disk = parts.matches() ? world.resources().get(parts.group(2)) : null;
+    if (disk == null || !disk.isOn(node) || !disk.on(node).isUp()) {
+      return false;
     }
+    DrbdCommands drbd = disk.commands();
+    Replica replica = disk.on(node);
+    List<Replica> peers =
+        parts.group(3) == null
+            ? disk.replicas().stream().filter(r -> !r.equals(replica)).toList()
+            : List.of(disk.on(parts.group(3)));
+    return switch (parts.group(1)) {
+      case "secondary" -> drbd.secondary(replica);
+      case "secondary --force" -> {
+        drbd.forceSecondary(replica);
+        yield true;
+      }
+      case "disconnect" -> {
+        peers.forEach(peer -> drbd.disconnect(replica, peer));
+        yield true;
+      }
+      case "connect" -> peers.stream().allMatch(peer -> drbd.connect(replica, peer, false));
+      case "connect --discard-my-data" ->
+          peers.stream().allMatch(peer -> drbd.connect(replica, peer, true));
+      case "verify" -> drbd.verify(replica, peers.getFirst());
+      case "invalidate-remote --reset-bitmap=no" -> drbd.resync(replica, peers.getFirst());
+      // A forced promotion needs a decision about the source, which Rescuer makes.
+      default -> false;
+    };
+  }
 }

@@ -19,50 +19,48 @@ import java.util.TreeMap;
  * @param results the number of Failovers with each result
  */
 public record Outcome(
-        long seed,
-        Optional<Violation> violation,
-        long steps,
-        double seconds,
-        Map<String, Integer> results,
-        List<String> runTrace) {
+    long seed,
+    Optional<Violation> violation,
+    long steps,
+    double seconds,
+    Map<String, Integer> results,
+    List<String> runTrace) {
 
-    Outcome with(Violation other) {
-        return new Outcome(seed, Optional.of(other), steps, seconds, results, runTrace);
-    }
+  Outcome with(Violation other) {
+    return new Outcome(seed, Optional.of(other), steps, seconds, results, runTrace);
+  }
 
-    /** Serializes this outcome as a single line. */
-    String written() {
-        ObjectNode node = ResourceJson.mapper().createObjectNode();
-        node.put("seed", seed).put("steps", steps).put("seconds", seconds);
-        violation.ifPresent(v -> node.put("rule", v.rule()).put("what", v.what()));
-        ObjectNode counted = node.putObject("ends");
-        results.forEach(counted::put);
-        var lines = node.putArray("story");
-        runTrace.forEach(lines::add);
-        return node.toString();
-    }
+  /** Serializes this outcome as a single line. */
+  String written() {
+    ObjectNode node = ResourceJson.mapper().createObjectNode();
+    node.put("seed", seed).put("steps", steps).put("seconds", seconds);
+    violation.ifPresent(v -> node.put("rule", v.rule()).put("what", v.what()));
+    ObjectNode counted = node.putObject("ends");
+    results.forEach(counted::put);
+    var lines = node.putArray("story");
+    runTrace.forEach(lines::add);
+    return node.toString();
+  }
 
-    static Outcome read(String line) {
-        JsonNode node;
-        try {
-            node = ResourceJson.mapper().readTree(line);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Map<String, Integer> ends = new TreeMap<>();
-        node.path("ends").properties().forEach(e -> ends.put(e.getKey(), e.getValue().asInt()));
-        List<String> trace = new ArrayList<>();
-        node.path("story").forEach(l -> trace.add(l.asText()));
-        return new Outcome(
-                node.path("seed").asLong(),
-                node.has("rule")
-                        ? Optional.of(
-                                new Violation(
-                                        node.path("rule").asText(), node.path("what").asText()))
-                        : Optional.empty(),
-                node.path("steps").asLong(),
-                node.path("seconds").asDouble(),
-                ends,
-                trace);
+  static Outcome read(String line) {
+    JsonNode node;
+    try {
+      node = ResourceJson.mapper().readTree(line);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    Map<String, Integer> ends = new TreeMap<>();
+    node.path("ends").properties().forEach(e -> ends.put(e.getKey(), e.getValue().asInt()));
+    List<String> trace = new ArrayList<>();
+    node.path("story").forEach(l -> trace.add(l.asText()));
+    return new Outcome(
+        node.path("seed").asLong(),
+        node.has("rule")
+            ? Optional.of(new Violation(node.path("rule").asText(), node.path("what").asText()))
+            : Optional.empty(),
+        node.path("steps").asLong(),
+        node.path("seconds").asDouble(),
+        ends,
+        trace);
+  }
 }

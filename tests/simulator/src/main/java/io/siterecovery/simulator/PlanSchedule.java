@@ -41,375 +41,368 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanSchedule {
 
-    /** What users and the world do during the run. */
-    enum Course {
-        /** A stranger approves first, then the approver. */
-        APPROVED,
-        /** The run is cancelled while the second stage is held. */
-        CANCELLED,
-        /** Replication fails while the first stage stops. */
-        UNVERIFIABLE,
-        /** The approval is rejected and retried. Then the run is cancelled. */
-        REJECTED,
-        /** The approval comes only after the holds have expired. */
-        EXPIRED,
-        /** A plain emergency Failover takes a held group. */
-        PREEMPTED,
-        /** The source is lost before an emergency run. */
-        EMERGENCY,
-        /** The source is lost while the first stage stops, and an emergency run takes over. */
-        SUPERSEDED,
-        /** A hook's owner withdraws consent after the run has started, and the step is skipped. */
-        WITHDRAWN,
-        /** The source is lost at the commit, and takes the target's DRBD quorum with it. */
-        EVACUATED,
-        /**
-         * While an emergency run waits for its approval, a user fails a later group over and back.
-         */
-        OVERTAKEN,
-        /** The plan's schedule creates a test. */
-        TEST
+  /** What users and the world do during the run. */
+  enum Course {
+    /** A stranger approves first, then the approver. */
+    APPROVED,
+    /** The run is cancelled while the second stage is held. */
+    CANCELLED,
+    /** Replication fails while the first stage stops. */
+    UNVERIFIABLE,
+    /** The approval is rejected and retried. Then the run is cancelled. */
+    REJECTED,
+    /** The approval comes only after the holds have expired. */
+    EXPIRED,
+    /** A plain emergency Failover takes a held group. */
+    PREEMPTED,
+    /** The source is lost before an emergency run. */
+    EMERGENCY,
+    /** The source is lost while the first stage stops, and an emergency run takes over. */
+    SUPERSEDED,
+    /** A hook's owner withdraws consent after the run has started, and the step is skipped. */
+    WITHDRAWN,
+    /** The source is lost at the commit, and takes the target's DRBD quorum with it. */
+    EVACUATED,
+    /** While an emergency run waits for its approval, a user fails a later group over and back. */
+    OVERTAKEN,
+    /** The plan's schedule creates a test. */
+    TEST
+  }
+
+  private static final String HOME = "dr-prod";
+  private static final long SECOND = EventQueue.SECOND;
+  private static final long TIMEOUT = 900 * SECOND;
+  private static final long QUIET = 10 * SECOND;
+  private static final long SEED = 1;
+
+  private static final String PLAN =
+      """
+      {"suspend": {"namespaces": ["shop"]},
+       "beforeStop": [{"name": "drain", "job": {"cronJob": "shop/drain"}}],
+       "stages": [
+         {"name": "data", "groups": [{"namespace": "shop", "name": "app1"}],
+          "after": [{"name": "recover", "job": {"cronJob": "shop/recover"}, "retries": 1},
+                    {"name": "dba", "approval": {"users": ["APPROVER"], "notRequester": true}}]},
+         {"name": "web", "groups": [{"namespace": "shop", "name": "app2"}, {"namespace": "shop", "name": "app3"}]}],
+       "verify": [{"name": "check", "job": {"cronJob": "shop/check"}, "when": {"types": ["planned", "emergency", "test"]}}],
+       "afterRollback": [{"name": "undrain", "job": {"cronJob": "shop/undrain"}}]}
+      """;
+
+  private final Course course;
+  private final EventQueue events = new EventQueue();
+  private final Layout layout;
+  private final RunTrace trace;
+  private final World world;
+  private final ApiServer quorum;
+  private final Network network;
+  private final PlanSurroundings surroundings;
+
+  /** The rules of failovers know nothing about copies, so a test has its own. */
+  private final @Nullable Oracle oracle;
+
+  private final @Nullable TestFailoverRules testRules;
+  private final PlanRules rules;
+  private final ControlPlane control;
+  private final Interruption interruption;
+  private @Nullable Violation first;
+  private boolean disturbed;
+  private long steps;
+
+  PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean traced) {
+    this.course = course;
+    layout = course == Course.EVACUATED ? Layout.of(3).withQuorumAtEast() : Layout.of(3);
+    RandomSource random = new RandomSource(SEED);
+    trace = new RunTrace(events, traced);
+    world = new World(layout, events, random.fork(), trace);
+    quorum = world.at(World.QUORUM);
+    surroundings =
+        new PlanSurroundings(
+            world, events, List.of("drain", PlanSurroundings.FLAKY, "check", "undrain"));
+    if (course == Course.TEST) {
+      world.playLinstor();
+    } else {
+      surroundings.fillTarget();
     }
+    oracle = course == Course.TEST ? null : new Oracle(world, events, trace);
+    rules = new PlanRules(world, events, this::found);
+    new HookRules(world, this::found);
+    network = new Network(random.fork());
+    interruption = new Interruption(events, at, how, who);
+    control =
+        new ControlPlane(
+            events,
+            random.fork(),
+            trace,
+            new ProcessEnvironment(
+                world,
+                network,
+                interruption,
+                bugs,
+                () -> 0,
+                () -> 0,
+                oracle == null ? (_, _, _) -> called() : oracle::called,
+                oracle == null ? (_, _, _) -> {} : oracle.isolation()::published));
+    testRules =
+        oracle == null
+            ? new TestFailoverRules(world, events, control::anyAtWork, this::found)
+            : null;
+    quorum.listen(course == Course.EVACUATED ? this::loseSourceAtCommit : this::disturb);
+  }
 
-    private static final String HOME = "dr-prod";
-    private static final long SECOND = EventQueue.SECOND;
-    private static final long TIMEOUT = 900 * SECOND;
-    private static final long QUIET = 10 * SECOND;
-    private static final long SEED = 1;
+  private void called() {
+    if (testRules != null) {
+      testRules.called();
+    }
+  }
 
-    private static final String PLAN =
-            """
-            {"suspend": {"namespaces": ["shop"]},
-             "beforeStop": [{"name": "drain", "job": {"cronJob": "shop/drain"}}],
-             "stages": [
-               {"name": "data", "groups": [{"namespace": "shop", "name": "app1"}],
-                "after": [{"name": "recover", "job": {"cronJob": "shop/recover"}, "retries": 1},
-                          {"name": "dba", "approval": {"users": ["APPROVER"], "notRequester": true}}]},
-               {"name": "web", "groups": [{"namespace": "shop", "name": "app2"}, {"namespace": "shop", "name": "app3"}]}],
-             "verify": [{"name": "check", "job": {"cronJob": "shop/check"}, "when": {"types": ["planned", "emergency", "test"]}}],
-             "afterRollback": [{"name": "undrain", "job": {"cronJob": "shop/undrain"}}]}
-            """;
+  private void found(String rule, String what) {
+    if (violation().isEmpty()) {
+      first = new Violation(rule, what);
+      trace.log("ORACLE", () -> rule + ": " + what);
+    }
+  }
 
-    private final Course course;
-    private final EventQueue events = new EventQueue();
-    private final Layout layout;
-    private final RunTrace trace;
-    private final World world;
-    private final ApiServer quorum;
-    private final Network network;
-    private final PlanSurroundings surroundings;
+  private Optional<Violation> violation() {
+    return Optional.ofNullable(first)
+        .or(() -> Optional.ofNullable(oracle).flatMap(Oracle::violation));
+  }
 
-    /** The rules of failovers know nothing about copies, so a test has its own. */
-    private final @Nullable Oracle oracle;
+  /** The outcome holds the final state, and the writes as the trace. */
+  Outcome run() {
+    world.letAgentsAct("prod");
+    OrdererPolicy.of(OrdererPolicy.CENTRAL, List.of())
+        .forEach(policy -> quorum.create(Author.SYSTEM, policy.kind(), policy.object()));
+    createPlan();
+    control.start();
+    until(8 * SECOND);
+    interruption.begin(control);
+    if (course == Course.EMERGENCY) {
+      loseSource();
+    }
+    if (course != Course.TEST) {
+      createRun("first", course == Course.EMERGENCY || course == Course.OVERTAKEN);
+    }
+    long deadline = events.micros() + TIMEOUT;
+    while (violation().isEmpty() && events.micros() < deadline && !isOver()) {
+      until(events.micros() + SECOND);
+      quorum.list(ResourceKind.RECOVERY_RUN, HOME).forEach(this::answer);
+      rules.checkSecond();
+    }
+    rules.checkEnd();
+    return new Outcome(
+        interruption.writes().size(),
+        violation(),
+        steps,
+        events.micros() / 1e6,
+        Map.of(end(), 1),
+        trace.lines().isEmpty() ? List.copyOf(interruption.writes()) : trace.lines());
+  }
 
-    private final @Nullable TestFailoverRules testRules;
-    private final PlanRules rules;
-    private final ControlPlane control;
-    private final Interruption interruption;
-    private @Nullable Violation first;
-    private boolean disturbed;
-    private long steps;
+  private boolean isOver() {
+    return quorum.list(ResourceKind.RECOVERY_RUN, HOME).findAny().isPresent()
+        && quorum
+            .list(ResourceKind.RECOVERY_RUN, HOME)
+            .allMatch(run -> !run.text("status", "state").isEmpty())
+        && (oracle == null
+            || (oracle.end().open().isEmpty() && events.micros() - oracle.lastWrite() > QUIET));
+  }
 
-    PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean traced) {
-        this.course = course;
-        layout = course == Course.EVACUATED ? Layout.of(3).withQuorumAtEast() : Layout.of(3);
-        RandomSource random = new RandomSource(SEED);
-        trace = new RunTrace(events, traced);
-        world = new World(layout, events, random.fork(), trace);
-        quorum = world.at(World.QUORUM);
-        surroundings =
-                new PlanSurroundings(
-                        world,
-                        events,
-                        List.of("drain", PlanSurroundings.FLAKY, "check", "undrain"));
-        if (course == Course.TEST) {
-            world.playLinstor();
+  private void until(long micros) {
+    while (violation().isEmpty() && events.step(micros)) {
+      if (oracle != null) {
+        oracle.checkStep();
+      } else if (testRules != null) {
+        testRules.checkStep();
+      }
+      steps++;
+    }
+  }
+
+  private void loseSourceAtCommit(ApiServer.Change change) {
+    Stored now = change.now();
+    if (!disturbed && now != null && now.at("status", "committedAt").isTextual()) {
+      disturbed = true;
+      events.after(1, this::loseSource);
+    }
+  }
+
+  /** Acts when the first stage is fenced, which is when the second one is held. */
+  private void disturb(ApiServer.Change change) {
+    Stored now = change.now();
+    if (disturbed
+        || now == null
+        || !change.key().name().equals(layout.groups().getFirst().ownershipName())
+        || !now.at("spec", "holder").has("moving")) {
+      return;
+    }
+    disturbed = true;
+    switch (course) {
+      case CANCELLED -> events.after(1, this::cancel);
+      case UNVERIFIABLE -> {
+        world.replicationCut(true);
+        events.after(200 * SECOND, () -> world.replicationCut(false));
+      }
+      case SUPERSEDED -> {
+        events.after(1, this::loseSource);
+        events.after(SECOND, () -> createRun("second", true));
+      }
+      case WITHDRAWN -> events.after(1, () -> surroundings.withdrawConsent(PlanSurroundings.FLAKY));
+      case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY, EVACUATED, OVERTAKEN, TEST -> {}
+    }
+  }
+
+  private void answer(Stored run) {
+    for (JsonNode step : run.at("status", "steps")) {
+      if (step.path("paused").asBoolean()) {
+        decide("operator", run, step, course == Course.WITHDRAWN ? "Skip" : "Retry");
+      } else if (step.path("state").asText().equals("Waiting")) {
+        answerApproval(run, step);
+      }
+    }
+  }
+
+  private void answerApproval(Stored run, JsonNode step) {
+    boolean anyHeld = run.at("status", "steps").findValuesAsText("state").contains("Held");
+    switch (course) {
+      case APPROVED, CANCELLED, UNVERIFIABLE, WITHDRAWN, EVACUATED, TEST -> {
+        if (decide("stranger", run, step, "Approve")) {
+          decide(PlanRules.APPROVER, run, step, "Approve");
+        }
+      }
+      case REJECTED -> {
+        if (step.path("attempt").asInt() == 1) {
+          decide(PlanRules.APPROVER, run, step, "Reject");
         } else {
-            surroundings.fillTarget();
+          cancel();
         }
-        oracle = course == Course.TEST ? null : new Oracle(world, events, trace);
-        rules = new PlanRules(world, events, this::found);
-        new HookRules(world, this::found);
-        network = new Network(random.fork());
-        interruption = new Interruption(events, at, how, who);
-        control =
-                new ControlPlane(
-                        events,
-                        random.fork(),
-                        trace,
-                        new ProcessEnvironment(
-                                world,
-                                network,
-                                interruption,
-                                bugs,
-                                () -> 0,
-                                () -> 0,
-                                oracle == null ? (_, _, _) -> called() : oracle::called,
-                                oracle == null ? (_, _, _) -> {} : oracle.isolation()::published));
-        testRules =
-                oracle == null
-                        ? new TestFailoverRules(world, events, control::anyAtWork, this::found)
-                        : null;
-        quorum.listen(course == Course.EVACUATED ? this::loseSourceAtCommit : this::disturb);
-    }
-
-    private void called() {
-        if (testRules != null) {
-            testRules.called();
+      }
+      case EXPIRED -> {
+        if (!anyHeld) {
+          decide(PlanRules.APPROVER, run, step, "Approve");
         }
-    }
-
-    private void found(String rule, String what) {
-        if (violation().isEmpty()) {
-            first = new Violation(rule, what);
-            trace.log("ORACLE", () -> rule + ": " + what);
+      }
+      case PREEMPTED -> {
+        if (hasPlainEmergencyEnded("plain", World.WEST)) {
+          decide(PlanRules.APPROVER, run, step, "Approve");
         }
-    }
-
-    private Optional<Violation> violation() {
-        return Optional.ofNullable(first)
-                .or(() -> Optional.ofNullable(oracle).flatMap(Oracle::violation));
-    }
-
-    /** The outcome holds the final state, and the writes as the trace. */
-    Outcome run() {
-        world.letAgentsAct("prod");
-        OrdererPolicy.of(OrdererPolicy.CENTRAL, List.of())
-                .forEach(policy -> quorum.create(Author.SYSTEM, policy.kind(), policy.object()));
-        createPlan();
-        control.start();
-        until(8 * SECOND);
-        interruption.begin(control);
-        if (course == Course.EMERGENCY) {
-            loseSource();
+      }
+      case OVERTAKEN -> {
+        if (hasPlainEmergencyEnded("plain", World.WEST)
+            && hasPlainEmergencyEnded("back", World.EAST)) {
+          decide(PlanRules.APPROVER, run, step, "Approve");
         }
-        if (course != Course.TEST) {
-            createRun("first", course == Course.EMERGENCY || course == Course.OVERTAKEN);
-        }
-        long deadline = events.micros() + TIMEOUT;
-        while (violation().isEmpty() && events.micros() < deadline && !isOver()) {
-            until(events.micros() + SECOND);
-            quorum.list(ResourceKind.RECOVERY_RUN, HOME).forEach(this::answer);
-            rules.checkSecond();
-        }
-        rules.checkEnd();
-        return new Outcome(
-                interruption.writes().size(),
-                violation(),
-                steps,
-                events.micros() / 1e6,
-                Map.of(end(), 1),
-                trace.lines().isEmpty() ? List.copyOf(interruption.writes()) : trace.lines());
+      }
+      case EMERGENCY, SUPERSEDED -> decide("operator", run, step, "Skip");
     }
+  }
 
-    private boolean isOver() {
-        return quorum.list(ResourceKind.RECOVERY_RUN, HOME).findAny().isPresent()
-                && quorum.list(ResourceKind.RECOVERY_RUN, HOME)
-                        .allMatch(run -> !run.text("status", "state").isEmpty())
-                && (oracle == null
-                        || (oracle.end().open().isEmpty()
-                                && events.micros() - oracle.lastWrite() > QUIET));
+  private boolean hasPlainEmergencyEnded(String name, String target) {
+    Optional<Stored> plain = quorum.get(ResourceKind.FAILOVER, HOME, name);
+    if (plain.isEmpty()) {
+      ObjectNode failover = Objects.failover(HOME, name, layout.groups().getLast(), target, false);
+      failover.withObject("/spec").put("failoverType", "emergency");
+      quorum.create(Author.ofUser("operator"), ResourceKind.FAILOVER, failover);
     }
+    return plain.filter(failover -> !failover.text("status", "state").isEmpty()).isPresent();
+  }
 
-    private void until(long micros) {
-        while (violation().isEmpty() && events.step(micros)) {
-            if (oracle != null) {
-                oracle.checkStep();
-            } else if (testRules != null) {
-                testRules.checkStep();
-            }
-            steps++;
-        }
+  /** Creates the decision once, and returns whether the control plane has answered it. */
+  private boolean decide(String user, Stored run, JsonNode step, String action) {
+    String name =
+        String.join(
+            "-",
+            run.key().name(),
+            step.path("name").asText().replace('/', '.'),
+            step.path("attempt").asText(),
+            user,
+            action);
+    Optional<Stored> decision = quorum.get(ResourceKind.RECOVERY_DECISION, HOME, name);
+    if (decision.isEmpty()) {
+      ObjectNode object = signed(ResourceKind.RECOVERY_DECISION, name, user);
+      object
+          .putObject("spec")
+          .put("run", run.key().name())
+          .put("runUid", run.uid())
+          .put("step", step.path("name").asText())
+          .put("attempt", step.path("attempt").asInt())
+          .put("action", action)
+          .put("reason", "simulated");
+      quorum.create(Author.ofUser(user), ResourceKind.RECOVERY_DECISION, object);
     }
+    return decision.filter(found -> !found.text("status", "state").isEmpty()).isPresent();
+  }
 
-    private void loseSourceAtCommit(ApiServer.Change change) {
-        Stored now = change.now();
-        if (!disturbed && now != null && now.at("status", "committedAt").isTextual()) {
-            disturbed = true;
-            events.after(1, this::loseSource);
-        }
+  private void createPlan() {
+    ObjectNode plan = Objects.object(ResourceKind.RECOVERY_PLAN, HOME, "shop");
+    try {
+      plan.set(
+          "spec",
+          ResourceJson.mapper()
+              .readTree(PLAN.replace("APPROVER", Author.ofUser(PlanRules.APPROVER).user())));
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
     }
+    if (course == Course.TEST) {
+      plan.withObject("/spec/testSchedule").put("cron", "1 0 * * *");
+    }
+    quorum.create(Author.ofUser("author"), ResourceKind.RECOVERY_PLAN, plan);
+  }
 
-    /** Acts when the first stage is fenced, which is when the second one is held. */
-    private void disturb(ApiServer.Change change) {
-        Stored now = change.now();
-        if (disturbed
-                || now == null
-                || !change.key().name().equals(layout.groups().getFirst().ownershipName())
-                || !now.at("spec", "holder").has("moving")) {
-            return;
-        }
-        disturbed = true;
-        switch (course) {
-            case CANCELLED -> events.after(1, this::cancel);
-            case UNVERIFIABLE -> {
-                world.replicationCut(true);
-                events.after(200 * SECOND, () -> world.replicationCut(false));
-            }
-            case SUPERSEDED -> {
-                events.after(1, this::loseSource);
-                events.after(SECOND, () -> createRun("second", true));
-            }
-            case WITHDRAWN ->
-                    events.after(1, () -> surroundings.withdrawConsent(PlanSurroundings.FLAKY));
-            case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY, EVACUATED, OVERTAKEN, TEST -> {}
-        }
+  private void createRun(String name, boolean emergency) {
+    ObjectNode run = signed(ResourceKind.RECOVERY_RUN, name, "operator");
+    if (course == Course.EXPIRED) {
+      run.withObject("/metadata/annotations").put(ApiGroups.PREFIX + "OPERATOR_TIMEOUT", "120");
     }
+    run.putObject("spec")
+        .put("plan", "shop")
+        .put("targetCluster", World.WEST)
+        .put("type", emergency ? "emergency" : "planned")
+        .put("force", emergency);
+    quorum.create(Author.ofUser("operator"), ResourceKind.RECOVERY_RUN, run);
+  }
 
-    private void answer(Stored run) {
-        for (JsonNode step : run.at("status", "steps")) {
-            if (step.path("paused").asBoolean()) {
-                decide("operator", run, step, course == Course.WITHDRAWN ? "Skip" : "Retry");
-            } else if (step.path("state").asText().equals("Waiting")) {
-                answerApproval(run, step);
-            }
-        }
-    }
+  private static ObjectNode signed(ResourceKind kind, String name, String user) {
+    ObjectNode object = Objects.object(kind, HOME, name);
+    object
+        .withObject("/metadata/annotations")
+        .put(ApiGroups.ORDERED_BY, Author.ofUser(user).user());
+    return object;
+  }
 
-    private void answerApproval(Stored run, JsonNode step) {
-        boolean anyHeld = run.at("status", "steps").findValuesAsText("state").contains("Held");
-        switch (course) {
-            case APPROVED, CANCELLED, UNVERIFIABLE, WITHDRAWN, EVACUATED, TEST -> {
-                if (decide("stranger", run, step, "Approve")) {
-                    decide(PlanRules.APPROVER, run, step, "Approve");
-                }
-            }
-            case REJECTED -> {
-                if (step.path("attempt").asInt() == 1) {
-                    decide(PlanRules.APPROVER, run, step, "Reject");
-                } else {
-                    cancel();
-                }
-            }
-            case EXPIRED -> {
-                if (!anyHeld) {
-                    decide(PlanRules.APPROVER, run, step, "Approve");
-                }
-            }
-            case PREEMPTED -> {
-                if (hasPlainEmergencyEnded("plain", World.WEST)) {
-                    decide(PlanRules.APPROVER, run, step, "Approve");
-                }
-            }
-            case OVERTAKEN -> {
-                if (hasPlainEmergencyEnded("plain", World.WEST)
-                        && hasPlainEmergencyEnded("back", World.EAST)) {
-                    decide(PlanRules.APPROVER, run, step, "Approve");
-                }
-            }
-            case EMERGENCY, SUPERSEDED -> decide("operator", run, step, "Skip");
-        }
-    }
+  private void cancel() {
+    quorum.update(
+        Author.ofUser("operator"),
+        new ObjectKey(ResourceKind.RECOVERY_RUN, HOME, "first"),
+        run -> run.withObject("/spec").put("cancel", true));
+  }
 
-    private boolean hasPlainEmergencyEnded(String name, String target) {
-        Optional<Stored> plain = quorum.get(ResourceKind.FAILOVER, HOME, name);
-        if (plain.isEmpty()) {
-            ObjectNode failover =
-                    Objects.failover(HOME, name, layout.groups().getLast(), target, false);
-            failover.withObject("/spec").put("failoverType", "emergency");
-            quorum.create(Author.ofUser("operator"), ResourceKind.FAILOVER, failover);
-        }
-        return plain.filter(failover -> !failover.text("status", "state").isEmpty()).isPresent();
-    }
+  private void loseSource() {
+    network.lost(World.EAST, true);
+    world.reached(World.EAST, false);
+    world.at(World.EAST).off(true);
+    layout.nodes(World.EAST).forEach(world.hosts()::lose);
+  }
 
-    /** Creates the decision once, and returns whether the control plane has answered it. */
-    private boolean decide(String user, Stored run, JsonNode step, String action) {
-        String name =
-                String.join(
-                        "-",
-                        run.key().name(),
-                        step.path("name").asText().replace('/', '.'),
-                        step.path("attempt").asText(),
-                        user,
-                        action);
-        Optional<Stored> decision = quorum.get(ResourceKind.RECOVERY_DECISION, HOME, name);
-        if (decision.isEmpty()) {
-            ObjectNode object = signed(ResourceKind.RECOVERY_DECISION, name, user);
-            object.putObject("spec")
-                    .put("run", run.key().name())
-                    .put("runUid", run.uid())
-                    .put("step", step.path("name").asText())
-                    .put("attempt", step.path("attempt").asInt())
-                    .put("action", action)
-                    .put("reason", "simulated");
-            quorum.create(Author.ofUser(user), ResourceKind.RECOVERY_DECISION, object);
-        }
-        return decision.filter(found -> !found.text("status", "state").isEmpty()).isPresent();
+  /** The final state, which must be the same with and without an interruption. */
+  private String end() {
+    List<String> end = new ArrayList<>();
+    quorum
+        .list(ResourceKind.RECOVERY_RUN, HOME)
+        .forEach(
+            run ->
+                end.add(
+                    run.text("status", "state")
+                        + " "
+                        + run.text("status", "result")
+                        + (run.text("status", "failure").contains("snapshot")
+                            ? " in a snapshot"
+                            : "")));
+    for (String site : List.of(World.EAST, World.WEST)) {
+      end.add(
+          layout.groups().stream().filter(group -> rules.runsAt(group, site)).count()
+              + " at "
+              + site);
     }
-
-    private void createPlan() {
-        ObjectNode plan = Objects.object(ResourceKind.RECOVERY_PLAN, HOME, "shop");
-        try {
-            plan.set(
-                    "spec",
-                    ResourceJson.mapper()
-                            .readTree(
-                                    PLAN.replace(
-                                            "APPROVER", Author.ofUser(PlanRules.APPROVER).user())));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
-        if (course == Course.TEST) {
-            plan.withObject("/spec/testSchedule").put("cron", "1 0 * * *");
-        }
-        quorum.create(Author.ofUser("author"), ResourceKind.RECOVERY_PLAN, plan);
-    }
-
-    private void createRun(String name, boolean emergency) {
-        ObjectNode run = signed(ResourceKind.RECOVERY_RUN, name, "operator");
-        if (course == Course.EXPIRED) {
-            run.withObject("/metadata/annotations")
-                    .put(ApiGroups.PREFIX + "OPERATOR_TIMEOUT", "120");
-        }
-        run.putObject("spec")
-                .put("plan", "shop")
-                .put("targetCluster", World.WEST)
-                .put("type", emergency ? "emergency" : "planned")
-                .put("force", emergency);
-        quorum.create(Author.ofUser("operator"), ResourceKind.RECOVERY_RUN, run);
-    }
-
-    private static ObjectNode signed(ResourceKind kind, String name, String user) {
-        ObjectNode object = Objects.object(kind, HOME, name);
-        object.withObject("/metadata/annotations")
-                .put(ApiGroups.ORDERED_BY, Author.ofUser(user).user());
-        return object;
-    }
-
-    private void cancel() {
-        quorum.update(
-                Author.ofUser("operator"),
-                new ObjectKey(ResourceKind.RECOVERY_RUN, HOME, "first"),
-                run -> run.withObject("/spec").put("cancel", true));
-    }
-
-    private void loseSource() {
-        network.lost(World.EAST, true);
-        world.reached(World.EAST, false);
-        world.at(World.EAST).off(true);
-        layout.nodes(World.EAST).forEach(world.hosts()::lose);
-    }
-
-    /** The final state, which must be the same with and without an interruption. */
-    private String end() {
-        List<String> end = new ArrayList<>();
-        quorum.list(ResourceKind.RECOVERY_RUN, HOME)
-                .forEach(
-                        run ->
-                                end.add(
-                                        run.text("status", "state")
-                                                + " "
-                                                + run.text("status", "result")
-                                                + (run.text("status", "failure")
-                                                                .contains("snapshot")
-                                                        ? " in a snapshot"
-                                                        : "")));
-        for (String site : List.of(World.EAST, World.WEST)) {
-            end.add(
-                    layout.groups().stream().filter(group -> rules.runsAt(group, site)).count()
-                            + " at "
-                            + site);
-        }
-        return String.join(", ", end);
-    }
+    return String.join(", ", end);
+  }
 }

@@ -28,181 +28,173 @@ import java.util.regex.Pattern;
  */
 final class Rescuer extends ScheduledActions {
 
-    private static final long CHECK_INTERVAL = 2 * EventQueue.SECOND;
+  private static final long CHECK_INTERVAL = 2 * EventQueue.SECOND;
 
-    /** Time that an operator needs to read a rejection and retry. */
-    private static final long TO_READ = 8 * EventQueue.SECOND;
+  /** Time that an operator needs to read a rejection and retry. */
+  private static final long TO_READ = 8 * EventQueue.SECOND;
 
-    private static final Pattern COMMAND =
-            Pattern.compile(
-                    "on (\\S+): drbdadm (primary --force|secondary --force|secondary) ([\\w-]+)");
+  private static final Pattern COMMAND =
+      Pattern.compile("on (\\S+): drbdadm (primary --force|secondary --force|secondary) ([\\w-]+)");
 
-    private static final Pattern RECONNECT =
-            Pattern.compile("on (\\S+): drbdadm disconnect ([\\w-]+):([\\w-]+)");
+  private static final Pattern RECONNECT =
+      Pattern.compile("on (\\S+): drbdadm disconnect ([\\w-]+):([\\w-]+)");
 
-    private static final Pattern DELETE_VMI =
-            Pattern.compile("kubectl delete vmi (\\S+) -n ([\\w-]+)");
+  private static final Pattern DELETE_VMI =
+      Pattern.compile("kubectl delete vmi (\\S+) -n ([\\w-]+)");
 
-    private final String target;
-    private final Map<Group, ObjectKey> last = new HashMap<>();
-    private final Map<Group, Long> endSeen = new HashMap<>();
-    private final Map<String, Long> typed = new HashMap<>();
-    private int requests;
-    private boolean over;
+  private final String target;
+  private final Map<Group, ObjectKey> last = new HashMap<>();
+  private final Map<Group, Long> endSeen = new HashMap<>();
+  private final Map<String, Long> typed = new HashMap<>();
+  private int requests;
+  private boolean over;
 
-    Rescuer(EventQueue events, RandomSource random, RunTrace trace, World world, String target) {
-        super(events, random, trace, world, Long.MAX_VALUE);
-        this.target = target;
+  Rescuer(EventQueue events, RandomSource random, RunTrace trace, World world, String target) {
+    super(events, random, trace, world, Long.MAX_VALUE);
+    this.target = target;
+  }
+
+  /** Starts once the operator learns of the loss. */
+  void begin() {
+    events.after(random.between(2000, 15_000) * EventQueue.MILLI, this::poll);
+  }
+
+  private void poll() {
+    if (!over) {
+      world.layout().groups().forEach(this::rescue);
+      events.after(CHECK_INTERVAL, this::poll);
     }
+  }
 
-    /** Starts once the operator learns of the loss. */
-    void begin() {
-        events.after(random.between(2000, 15_000) * EventQueue.MILLI, this::poll);
-    }
+  void end() {
+    over = true;
+  }
 
-    private void poll() {
-        if (!over) {
-            world.layout().groups().forEach(this::rescue);
-            events.after(CHECK_INTERVAL, this::poll);
-        }
+  private void rescue(Group group) {
+    world
+        .at(World.QUORUM)
+        .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
+        .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
+        .filter(f -> f.text("status", "state").isEmpty())
+        .forEach(
+            f -> {
+              if (!world.agentsAct(group)) {
+                runPrintedCommands(f);
+              }
+              rescheduleVm(f);
+              if (f.text("status", "message").contains("kubectl describe node ")) {
+                new ManualReleases(world, trace, USER).run();
+              }
+            });
+    Optional<Stored> failover = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
+    if (failover.isPresent() && failover.get().text("status", "state").isEmpty()) {
+      endSeen.remove(group);
+      return;
     }
+    boolean dryRunDone = failover.filter(o -> o.at("spec", "dryRun").asBoolean()).isPresent();
+    long since = endSeen.computeIfAbsent(group, _ -> events.micros());
+    boolean readIt = failover.isEmpty() || dryRunDone || events.micros() - since >= TO_READ;
+    if (readIt && !allRun(group)) {
+      failover.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
+      request(group, !dryRunDone && random.chance(0.3));
+    }
+  }
 
-    void end() {
-        over = true;
-    }
+  private Optional<Stored> find(ObjectKey key) {
+    return world.at(World.QUORUM).get(key);
+  }
 
-    private void rescue(Group group) {
-        world.at(World.QUORUM)
-                .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
-                .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
-                .filter(f -> f.text("status", "state").isEmpty())
-                .forEach(
-                        f -> {
-                            if (!world.agentsAct(group)) {
-                                runPrintedCommands(f);
-                            }
-                            rescheduleVm(f);
-                            if (f.text("status", "message").contains("kubectl describe node ")) {
-                                new ManualReleases(world, trace, USER).run();
-                            }
-                        });
-        Optional<Stored> failover = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
-        if (failover.isPresent() && failover.get().text("status", "state").isEmpty()) {
-            endSeen.remove(group);
-            return;
-        }
-        boolean dryRunDone = failover.filter(o -> o.at("spec", "dryRun").asBoolean()).isPresent();
-        long since = endSeen.computeIfAbsent(group, _ -> events.micros());
-        boolean readIt = failover.isEmpty() || dryRunDone || events.micros() - since >= TO_READ;
-        if (readIt && !allRun(group)) {
-            failover.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
-            request(group, !dryRunDone && random.chance(0.3));
-        }
-    }
+  private boolean allRun(Group group) {
+    return group.machines().stream()
+        .allMatch(
+            m ->
+                world
+                    .at(target)
+                    .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, m.namespace(), m.name())
+                    .filter(vmi -> !vmi.deleting())
+                    .filter(vmi -> vmi.text("status", "phase").equals("Running"))
+                    .isPresent());
+  }
 
-    private Optional<Stored> find(ObjectKey key) {
-        return world.at(World.QUORUM).get(key);
-    }
+  private void request(Group group, boolean dryRun) {
+    String name = (dryRun ? "rehearse-" : "rescue-") + ++requests;
+    String namespace = "dr-" + group.deployment();
+    endSeen.remove(group);
+    last.put(group, new ObjectKey(ResourceKind.FAILOVER, namespace, name));
+    ObjectNode request = Objects.emergency(namespace, name, group, target, true);
+    spec(request).put("dryRun", dryRun);
+    act(
+        "user",
+        () -> "requests " + name + " for " + group + " to " + target + ", with force",
+        () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, request));
+  }
 
-    private boolean allRun(Group group) {
-        return group.machines().stream()
-                .allMatch(
-                        m ->
-                                world.at(target)
-                                        .get(
-                                                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                                                m.namespace(),
-                                                m.name())
-                                        .filter(vmi -> !vmi.deleting())
-                                        .filter(
-                                                vmi ->
-                                                        vmi.text("status", "phase")
-                                                                .equals("Running"))
-                                        .isPresent());
+  /** Runs the command in the status, and repeats it for as long as it is shown. */
+  private void runPrintedCommands(Stored failover) {
+    Matcher commands = COMMAND.matcher(failover.text("status", "message"));
+    while (commands.find()) {
+      String node = commands.group(1);
+      String verb = commands.group(2);
+      String resource = commands.group(3);
+      String command = failover.key() + commands.group();
+      if (isDue(command)) {
+        trace.log("user", () -> "on " + node + ": drbdadm " + verb + " " + resource);
+        Optional.ofNullable(world.resources().get(resource))
+            .filter(r -> r.isOn(node))
+            .ifPresent(r -> run(r.commands(), verb, r.on(node)));
+      }
     }
+  }
 
-    private void request(Group group, boolean dryRun) {
-        String name = (dryRun ? "rehearse-" : "rescue-") + ++requests;
-        String namespace = "dr-" + group.deployment();
-        endSeen.remove(group);
-        last.put(group, new ObjectKey(ResourceKind.FAILOVER, namespace, name));
-        ObjectNode request = Objects.emergency(namespace, name, group, target, true);
-        spec(request).put("dryRun", dryRun);
-        act(
-                "user",
-                () -> "requests " + name + " for " + group + " to " + target + ", with force",
-                () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, request));
+  /** Clears stale out-of-sync counts, as the rejection advises. */
+  private void reconnect(Stored refused) {
+    Matcher commands = RECONNECT.matcher(refused.text("status", "message"));
+    while (commands.find()) {
+      String command = commands.group();
+      trace.log("user", () -> command + " && drbdadm connect");
+      DrbdResource disk = requireNonNull(world.resources().get(commands.group(2)));
+      Replica replica = disk.on(commands.group(1));
+      Replica peer = disk.on(commands.group(3));
+      disk.commands().disconnect(replica, peer);
+      disk.commands().connect(replica, peer, false);
     }
+  }
 
-    /** Runs the command in the status, and repeats it for as long as it is shown. */
-    private void runPrintedCommands(Stored failover) {
-        Matcher commands = COMMAND.matcher(failover.text("status", "message"));
-        while (commands.find()) {
-            String node = commands.group(1);
-            String verb = commands.group(2);
-            String resource = commands.group(3);
-            String command = failover.key() + commands.group();
-            if (isDue(command)) {
-                trace.log("user", () -> "on " + node + ": drbdadm " + verb + " " + resource);
-                Optional.ofNullable(world.resources().get(resource))
-                        .filter(r -> r.isOn(node))
-                        .ifPresent(r -> run(r.commands(), verb, r.on(node)));
-            }
-        }
+  /**
+   * A VM that opens the device between the two halves of a forced promotion makes the second one
+   * fail.
+   */
+  private void run(DrbdCommands drbd, String verb, Replica replica) {
+    if (verb.equals("secondary --force")) {
+      drbd.forceSecondary(replica);
+    } else if (verb.equals("secondary")) {
+      drbd.secondary(replica);
+    } else if (drbd.forcePrimary(replica)) {
+      events.after(random.between(100, 1_500) * EventQueue.MILLI, () -> drbd.secondary(replica));
     }
+  }
 
-    /** Clears stale out-of-sync counts, as the rejection advises. */
-    private void reconnect(Stored refused) {
-        Matcher commands = RECONNECT.matcher(refused.text("status", "message"));
-        while (commands.find()) {
-            String command = commands.group();
-            trace.log("user", () -> command + " && drbdadm connect");
-            DrbdResource disk = requireNonNull(world.resources().get(commands.group(2)));
-            Replica replica = disk.on(commands.group(1));
-            Replica peer = disk.on(commands.group(3));
-            disk.commands().disconnect(replica, peer);
-            disk.commands().connect(replica, peer, false);
-        }
+  /**
+   * Deletes a VMI on a node that cannot open its disks, as the status says. The model's scheduler
+   * needs no cordon.
+   */
+  private void rescheduleVm(Stored failover) {
+    Matcher commands = DELETE_VMI.matcher(failover.text("status", "message"));
+    while (commands.find()) {
+      ObjectKey vmi =
+          new ObjectKey(
+              ResourceKind.VIRTUAL_MACHINE_INSTANCE, commands.group(2), commands.group(1));
+      if (isDue(vmi.toString())) {
+        act("user", () -> "deletes " + vmi, () -> world.at(target).delete(USER, vmi, null));
+      }
     }
+  }
 
-    /**
-     * A VM that opens the device between the two halves of a forced promotion makes the second one
-     * fail.
-     */
-    private void run(DrbdCommands drbd, String verb, Replica replica) {
-        if (verb.equals("secondary --force")) {
-            drbd.forceSecondary(replica);
-        } else if (verb.equals("secondary")) {
-            drbd.secondary(replica);
-        } else if (drbd.forcePrimary(replica)) {
-            events.after(
-                    random.between(100, 1_500) * EventQueue.MILLI, () -> drbd.secondary(replica));
-        }
+  private boolean isDue(String command) {
+    boolean due = events.micros() - typed.getOrDefault(command, Long.MIN_VALUE / 2) > TO_READ;
+    if (due) {
+      typed.put(command, events.micros());
     }
-
-    /**
-     * Deletes a VMI on a node that cannot open its disks, as the status says. The model's scheduler
-     * needs no cordon.
-     */
-    private void rescheduleVm(Stored failover) {
-        Matcher commands = DELETE_VMI.matcher(failover.text("status", "message"));
-        while (commands.find()) {
-            ObjectKey vmi =
-                    new ObjectKey(
-                            ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                            commands.group(2),
-                            commands.group(1));
-            if (isDue(vmi.toString())) {
-                act("user", () -> "deletes " + vmi, () -> world.at(target).delete(USER, vmi, null));
-            }
-        }
-    }
-
-    private boolean isDue(String command) {
-        boolean due = events.micros() - typed.getOrDefault(command, Long.MIN_VALUE / 2) > TO_READ;
-        if (due) {
-            typed.put(command, events.micros());
-        }
-        return due;
-    }
+    return due;
+  }
 }

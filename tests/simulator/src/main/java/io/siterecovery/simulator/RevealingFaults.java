@@ -13,66 +13,65 @@ import java.util.Set;
 /** The faults that expose each planted bug. Other faults may never trigger it. */
 final class RevealingFaults {
 
-    /** Faults that are added to a permanent site loss. */
-    private static final Map<String, Set<FaultKind>> OF_RESCUES =
-            Map.ofEntries(
-                    entry("last-words-count", EnumSet.of(FaultKind.HOSTS)),
-                    entry("words-without-module", EnumSet.of(FaultKind.MODULES)),
-                    entry("consistent-is-outdated", EnumSet.of(FaultKind.CONSISTENT)),
-                    entry("dead-host-is-waited-for", EnumSet.of(FaultKind.HALF)),
-                    entry("all-or-none", EnumSet.of(FaultKind.NAMES, FaultKind.COPIES)),
-                    entry("one-stray-ends-all", EnumSet.of(FaultKind.NAMESPACES)),
-                    entry("dry-run-asks-less", EnumSet.of(FaultKind.COPIES)),
-                    entry("edits-stay-there", EnumSet.of(FaultKind.EDITS)),
-                    entry("joiners-stay-behind", EnumSet.of(FaultKind.EDITS, FaultKind.NAMES)),
-                    entry("replicas-have-no-age", EnumSet.of(FaultKind.CABLES)),
-                    entry("disk-by-name", EnumSet.of(FaultKind.DISKS)),
-                    entry("deletion-is-missed", EnumSet.of(FaultKind.CLAIMS)),
-                    entry("first-volume-is-believed", EnumSet.of(FaultKind.DISKS)),
-                    entry("open-after-30-s", EnumSet.of(FaultKind.RETURNS)));
+  /** Faults that are added to a permanent site loss. */
+  private static final Map<String, Set<FaultKind>> OF_RESCUES =
+      Map.ofEntries(
+          entry("last-words-count", EnumSet.of(FaultKind.HOSTS)),
+          entry("words-without-module", EnumSet.of(FaultKind.MODULES)),
+          entry("consistent-is-outdated", EnumSet.of(FaultKind.CONSISTENT)),
+          entry("dead-host-is-waited-for", EnumSet.of(FaultKind.HALF)),
+          entry("all-or-none", EnumSet.of(FaultKind.NAMES, FaultKind.COPIES)),
+          entry("one-stray-ends-all", EnumSet.of(FaultKind.NAMESPACES)),
+          entry("dry-run-asks-less", EnumSet.of(FaultKind.COPIES)),
+          entry("edits-stay-there", EnumSet.of(FaultKind.EDITS)),
+          entry("joiners-stay-behind", EnumSet.of(FaultKind.EDITS, FaultKind.NAMES)),
+          entry("replicas-have-no-age", EnumSet.of(FaultKind.CABLES)),
+          entry("disk-by-name", EnumSet.of(FaultKind.DISKS)),
+          entry("deletion-is-missed", EnumSet.of(FaultKind.CLAIMS)),
+          entry("first-volume-is-believed", EnumSet.of(FaultKind.DISKS)),
+          entry("open-after-30-s", EnumSet.of(FaultKind.RETURNS)));
 
-    private static final Map<String, String> OF_LAYOUTS =
-            Map.of(
-                    "tie-breaker-proves-data", "thirdsite,rescues,replication",
-                    "diskless-is-stopped", "diskless,stubborn",
-                    "frontends-are-unmapped", "operator");
+  private static final Map<String, String> OF_LAYOUTS =
+      Map.of(
+          "tie-breaker-proves-data", "thirdsite,rescues,replication",
+          "diskless-is-stopped", "diskless,stubborn",
+          "frontends-are-unmapped", "operator");
 
-    static Set<FaultKind> of(String mutant) {
-        if (OF_LAYOUTS.containsKey(mutant)) {
-            return FaultKind.parse(OF_LAYOUTS.get(mutant));
-        }
-        if (OF_RESCUES.containsKey(mutant)) {
-            Set<FaultKind> faults = EnumSet.copyOf(OF_RESCUES.get(mutant));
-            faults.add(FaultKind.RESCUES);
-            return faults;
-        }
-        if (isIn(Mutants.OF_START_GUARD, mutant)) {
-            return EnumSet.of(FaultKind.RESCUES, FaultKind.RETURNS, FaultKind.NODES);
-        }
-        if (isIn(Mutants.OF_GUARDS, mutant)) {
-            return EnumSet.of(FaultKind.REQUESTS);
-        }
-        if (isIn(Mutants.OF_USER_CHANGES, mutant)) {
-            return EnumSet.of(FaultKind.CHANGES, FaultKind.ORDERS);
-        }
-        if (isIn(Mutants.OF_NETWORKS, mutant)) {
-            return EnumSet.of(
-                    FaultKind.NETWORKS, FaultKind.ORDERS, FaultKind.CALLS, FaultKind.PAUSES);
-        }
-        if (isIn(Mutants.OF_LOSSES, mutant)) {
-            return EnumSet.of(FaultKind.RESCUES, FaultKind.TIMEOUTS, FaultKind.REPLICATION);
-        }
-        if (isIn(TaintMutants.all(), mutant)) {
-            return EnumSet.of(FaultKind.TAINTS);
-        }
-        return isIn(Mutants.OF_PLANNED_ONES, mutant)
-                ? FaultKind.aroundPlannedOnes()
-                : FaultKind.usual();
+  static Set<FaultKind> of(String mutant) {
+    if (OF_LAYOUTS.containsKey(mutant)) {
+      return FaultKind.parse(OF_LAYOUTS.get(mutant));
     }
-
-    private static boolean isIn(List<Mutant> mutants, String name) {
-        return mutants.stream().map(Mutant::name).anyMatch(name::equals);
+    if (OF_RESCUES.containsKey(mutant)) {
+      Set<FaultKind> faults = EnumSet.copyOf(OF_RESCUES.get(mutant));
+      faults.add(FaultKind.RESCUES);
+      return faults;
     }
+    if (isIn(Mutants.OF_START_GUARD, mutant)) {
+      return EnumSet.of(FaultKind.RESCUES, FaultKind.RETURNS, FaultKind.NODES);
+    }
+    if (isIn(Mutants.OF_GUARDS, mutant)) {
+      return EnumSet.of(FaultKind.REQUESTS);
+    }
+    if (isIn(Mutants.OF_USER_CHANGES, mutant)) {
+      return EnumSet.of(FaultKind.CHANGES, FaultKind.ORDERS);
+    }
+    if (isIn(Mutants.OF_NETWORKS, mutant)) {
+      return EnumSet.of(FaultKind.NETWORKS, FaultKind.ORDERS, FaultKind.CALLS, FaultKind.PAUSES);
+    }
+    if (isIn(Mutants.OF_LOSSES, mutant)) {
+      return EnumSet.of(FaultKind.RESCUES, FaultKind.TIMEOUTS, FaultKind.REPLICATION);
+    }
+    if (isIn(TaintMutants.all(), mutant)) {
+      return EnumSet.of(FaultKind.TAINTS);
+    }
+    return isIn(Mutants.OF_PLANNED_ONES, mutant)
+        ? FaultKind.aroundPlannedOnes()
+        : FaultKind.usual();
+  }
 
-    private RevealingFaults() {}
+  private static boolean isIn(List<Mutant> mutants, String name) {
+    return mutants.stream().map(Mutant::name).anyMatch(name::equals);
+  }
+
+  private RevealingFaults() {}
 }

@@ -18,302 +18,278 @@ import java.util.function.Supplier;
 /** Owners of VMs and their tools. */
 final class VmOwners extends ScheduledActions {
 
-    VmOwners(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
-        super(events, random, trace, world, until);
-    }
+  VmOwners(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
+    super(events, random, trace, world, until);
+  }
 
-    /**
-     * Simulates a GitOps tool that resets one group and its VMs to the repository's state: running.
-     */
-    void gitTool() {
-        Group group = anyGroup();
-        String site = anySite();
-        boolean wishes = random.chance(0.5);
-        int period = random.between(1, 8);
-        every(
-                period,
-                () -> {
-                    if (wishes) {
-                        act(
-                                "git",
-                                () -> "sets desiredState of " + group + " on " + site,
-                                () -> setDesiredState(site, group, "running"));
-                    } else {
-                        group.machines().forEach(m -> power(GIT, site, m, true));
-                    }
-                });
-    }
+  /**
+   * Simulates a GitOps tool that resets one group and its VMs to the repository's state: running.
+   */
+  void gitTool() {
+    Group group = anyGroup();
+    String site = anySite();
+    boolean wishes = random.chance(0.5);
+    int period = random.between(1, 8);
+    every(
+        period,
+        () -> {
+          if (wishes) {
+            act(
+                "git",
+                () -> "sets desiredState of " + group + " on " + site,
+                () -> setDesiredState(site, group, "running"));
+          } else {
+            group.machines().forEach(m -> power(GIT, site, m, true));
+          }
+        });
+  }
 
-    /** Removes VMs from their groups and adds them again. */
-    void changeMembers() {
-        every(
-                20,
-                () -> {
-                    Group group = anyGroup();
-                    Machine machine = random.of(group.machines());
-                    List<String> others =
-                            group.members().stream()
-                                    .filter(name -> !name.equals(machine.name()))
-                                    .toList();
-                    if (!others.isEmpty()) {
-                        list(group, others, () -> "removes " + machine + " from " + group);
-                        later(
-                                40,
-                                () ->
-                                        list(
-                                                group,
-                                                group.members(),
-                                                () -> "restores all members of " + group));
-                    }
-                });
-    }
+  /** Removes VMs from their groups and adds them again. */
+  void changeMembers() {
+    every(
+        20,
+        () -> {
+          Group group = anyGroup();
+          Machine machine = random.of(group.machines());
+          List<String> others =
+              group.members().stream().filter(name -> !name.equals(machine.name())).toList();
+          if (!others.isEmpty()) {
+            list(group, others, () -> "removes " + machine + " from " + group);
+            later(40, () -> list(group, group.members(), () -> "restores all members of " + group));
+          }
+        });
+  }
 
-    private void list(Group group, List<String> members, Supplier<String> what) {
-        String at = group.onQuorumCluster() ? World.QUORUM : World.EAST;
-        ObjectKey key = groupKey(at, group);
-        act(
-                "user",
-                what,
-                () ->
-                        edit(
-                                world.at(at),
-                                USER,
-                                key,
-                                t ->
-                                        spec(t).set(
-                                                        "virtualMachines",
-                                                        Objects.group(
-                                                                        key.namespace(),
-                                                                        group,
-                                                                        members,
-                                                                        "running")
-                                                                .at("/spec/virtualMachines"))));
-    }
-
-    void meddle() {
-        every(6, this::somethingOrOther);
-    }
-
-    private void somethingOrOther() {
-        String site = anySite();
-        Machine machine = anyMachine();
-        Group group = anyGroup();
-        switch (random.between(0, 13)) {
-            case 0, 1, 2 -> power(USER, site, machine, true);
-            case 3 -> power(USER, site, machine, false);
-            case 4 -> changeDesiredState(group, "stopped");
-            case 5, 6 -> changeDesiredState(group, "running");
-            case 7 -> recreateVm(site, machine);
-            case 8 -> removeAnnotations(site, machine);
-            case 9 -> dropLease(group);
-            case 10 -> dropFence(site, group);
-            case 11 -> dropGroup(group);
-            case 12 -> killInstance(site, machine);
-            default -> pauseGroup(group);
-        }
-    }
-
-    private void changeDesiredState(Group group, String state) {
-        String at = group.onQuorumCluster() && random.chance(0.5) ? World.QUORUM : anySite();
-        act(
-                "user",
-                () -> "sets desiredState of " + group + " to " + state + " on " + at,
-                () -> setDesiredState(at, group, state));
-        later(
-                20,
-                () ->
-                        act(
-                                "user",
-                                () -> "sets desiredState of " + group + " to running on " + at,
-                                () -> setDesiredState(at, group, "running")));
-    }
-
-    private void setDesiredState(String cluster, Group group, String state) {
-        edit(
-                world.at(cluster),
+  private void list(Group group, List<String> members, Supplier<String> what) {
+    String at = group.onQuorumCluster() ? World.QUORUM : World.EAST;
+    ObjectKey key = groupKey(at, group);
+    act(
+        "user",
+        what,
+        () ->
+            edit(
+                world.at(at),
                 USER,
-                groupKey(cluster, group),
-                t -> spec(t).put("desiredState", state));
-    }
+                key,
+                t ->
+                    spec(t)
+                        .set(
+                            "virtualMachines",
+                            Objects.group(key.namespace(), group, members, "running")
+                                .at("/spec/virtualMachines"))));
+  }
 
-    private void pauseGroup(Group group) {
-        String at = group.onQuorumCluster() ? World.QUORUM : World.EAST;
-        act(
+  void meddle() {
+    every(6, this::somethingOrOther);
+  }
+
+  private void somethingOrOther() {
+    String site = anySite();
+    Machine machine = anyMachine();
+    Group group = anyGroup();
+    switch (random.between(0, 13)) {
+      case 0, 1, 2 -> power(USER, site, machine, true);
+      case 3 -> power(USER, site, machine, false);
+      case 4 -> changeDesiredState(group, "stopped");
+      case 5, 6 -> changeDesiredState(group, "running");
+      case 7 -> recreateVm(site, machine);
+      case 8 -> removeAnnotations(site, machine);
+      case 9 -> dropLease(group);
+      case 10 -> dropFence(site, group);
+      case 11 -> dropGroup(group);
+      case 12 -> killInstance(site, machine);
+      default -> pauseGroup(group);
+    }
+  }
+
+  private void changeDesiredState(Group group, String state) {
+    String at = group.onQuorumCluster() && random.chance(0.5) ? World.QUORUM : anySite();
+    act(
+        "user",
+        () -> "sets desiredState of " + group + " to " + state + " on " + at,
+        () -> setDesiredState(at, group, state));
+    later(
+        20,
+        () ->
+            act(
                 "user",
-                () -> "pauses " + group,
-                () ->
-                        edit(
-                                world.at(at),
-                                USER,
-                                groupKey(at, group),
-                                t -> spec(t).put("paused", true)));
-        later(
-                15,
-                () ->
-                        act(
-                                "user",
-                                () -> "unpauses " + group,
-                                () ->
-                                        edit(
-                                                world.at(at),
-                                                USER,
-                                                groupKey(at, group),
-                                                t -> spec(t).put("paused", false))));
-    }
+                () -> "sets desiredState of " + group + " to running on " + at,
+                () -> setDesiredState(at, group, "running")));
+  }
 
-    private static ObjectKey groupKey(String cluster, Group group) {
-        return new ObjectKey(
-                ResourceKind.PROTECTION_GROUP,
-                cluster.equals(World.QUORUM) ? "dr-" + group.deployment() : group.namespace(),
-                group.name());
-    }
+  private void setDesiredState(String cluster, Group group, String state) {
+    edit(
+        world.at(cluster), USER, groupKey(cluster, group), t -> spec(t).put("desiredState", state));
+  }
 
-    private void power(Author author, String site, Machine machine, boolean on) {
-        ObjectKey key = key(machine);
-        boolean is = world.at(site).get(key).filter(v -> !halted(v)).isPresent();
-        if (is == on) {
-            return;
-        }
-        act(
-                author.who(),
-                () -> (on ? "starts " : "stops ") + machine + " on " + site,
-                () ->
-                        edit(
-                                world.at(site),
-                                author,
-                                key,
-                                t -> {
-                                    if (machine.runStrategy()) {
-                                        spec(t).put("runStrategy", on ? "Always" : "Halted");
-                                    } else {
-                                        spec(t).put("running", on);
-                                    }
-                                }));
-    }
-
-    private static boolean halted(Stored vm) {
-        return vm.at("spec").has("running")
-                ? !vm.at("spec", "running").asBoolean()
-                : vm.text("spec", "runStrategy").equals("Halted");
-    }
-
-    private static ObjectKey key(Machine machine) {
-        return new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
-    }
-
-    private void recreateVm(String site, Machine machine) {
-        act(
+  private void pauseGroup(Group group) {
+    String at = group.onQuorumCluster() ? World.QUORUM : World.EAST;
+    act(
+        "user",
+        () -> "pauses " + group,
+        () -> edit(world.at(at), USER, groupKey(at, group), t -> spec(t).put("paused", true)));
+    later(
+        15,
+        () ->
+            act(
                 "user",
-                () -> "deletes " + machine + " on " + site,
-                () -> world.at(site).delete(USER, key(machine), null));
-        boolean running = random.chance(0.7);
-        again(
-                3,
-                5,
+                () -> "unpauses " + group,
                 () ->
-                        act(
-                                "user",
-                                () ->
-                                        "recreates "
-                                                + machine
-                                                + " on "
-                                                + site
-                                                + (running ? ", running" : ""),
-                                () ->
-                                        world.at(site)
-                                                .create(
-                                                        USER,
-                                                        ResourceKind.VIRTUAL_MACHINE,
-                                                        Objects.virtualMachine(machine, running))),
-                () -> world.at(site).get(key(machine)).isEmpty());
-    }
+                    edit(
+                        world.at(at),
+                        USER,
+                        groupKey(at, group),
+                        t -> spec(t).put("paused", false))));
+  }
 
-    private void removeAnnotations(String site, Machine machine) {
-        act(
-                "user",
-                () -> "removes the annotations of " + machine + " on " + site,
-                () -> edit(world.at(site), USER, key(machine), t -> meta(t).remove("annotations")));
-    }
+  private static ObjectKey groupKey(String cluster, Group group) {
+    return new ObjectKey(
+        ResourceKind.PROTECTION_GROUP,
+        cluster.equals(World.QUORUM) ? "dr-" + group.deployment() : group.namespace(),
+        group.name());
+  }
 
-    private void dropLease(Group group) {
-        act(
+  private void power(Author author, String site, Machine machine, boolean on) {
+    ObjectKey key = key(machine);
+    boolean is = world.at(site).get(key).filter(v -> !halted(v)).isPresent();
+    if (is == on) {
+      return;
+    }
+    act(
+        author.who(),
+        () -> (on ? "starts " : "stops ") + machine + " on " + site,
+        () ->
+            edit(
+                world.at(site),
+                author,
+                key,
+                t -> {
+                  if (machine.runStrategy()) {
+                    spec(t).put("runStrategy", on ? "Always" : "Halted");
+                  } else {
+                    spec(t).put("running", on);
+                  }
+                }));
+  }
+
+  private static boolean halted(Stored vm) {
+    return vm.at("spec").has("running")
+        ? !vm.at("spec", "running").asBoolean()
+        : vm.text("spec", "runStrategy").equals("Halted");
+  }
+
+  private static ObjectKey key(Machine machine) {
+    return new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
+  }
+
+  private void recreateVm(String site, Machine machine) {
+    act(
+        "user",
+        () -> "deletes " + machine + " on " + site,
+        () -> world.at(site).delete(USER, key(machine), null));
+    boolean running = random.chance(0.7);
+    again(
+        3,
+        5,
+        () ->
+            act(
                 "user",
-                () -> "deletes the lease of " + group,
+                () -> "recreates " + machine + " on " + site + (running ? ", running" : ""),
                 () ->
-                        world.at(World.QUORUM)
-                                .delete(
-                                        USER,
-                                        new ObjectKey(
-                                                ResourceKind.LEASE,
-                                                "dr-" + group.deployment(),
-                                                "failover-lock-" + group.ownershipName()),
-                                        null));
-    }
+                    world
+                        .at(site)
+                        .create(
+                            USER,
+                            ResourceKind.VIRTUAL_MACHINE,
+                            Objects.virtualMachine(machine, running))),
+        () -> world.at(site).get(key(machine)).isEmpty());
+  }
 
-    void dropRecords() {
-        every(20, () -> dropRecord(anyGroup()));
-    }
+  private void removeAnnotations(String site, Machine machine) {
+    act(
+        "user",
+        () -> "removes the annotations of " + machine + " on " + site,
+        () -> edit(world.at(site), USER, key(machine), t -> meta(t).remove("annotations")));
+  }
 
-    private void dropRecord(Group group) {
-        act(
+  private void dropLease(Group group) {
+    act(
+        "user",
+        () -> "deletes the lease of " + group,
+        () ->
+            world
+                .at(World.QUORUM)
+                .delete(
+                    USER,
+                    new ObjectKey(
+                        ResourceKind.LEASE,
+                        "dr-" + group.deployment(),
+                        "failover-lock-" + group.ownershipName()),
+                    null));
+  }
+
+  void dropRecords() {
+    every(20, () -> dropRecord(anyGroup()));
+  }
+
+  private void dropRecord(Group group) {
+    act(
+        "user",
+        () -> "deletes the GroupOwnership of " + group,
+        () ->
+            world
+                .at(World.QUORUM)
+                .delete(
+                    USER,
+                    new ObjectKey(
+                        ResourceKind.GROUP_OWNERSHIP,
+                        "dr-" + group.deployment(),
+                        group.ownershipName()),
+                    null));
+  }
+
+  private void dropFence(String site, Group group) {
+    act(
+        "user",
+        () -> "deletes the fence on " + site,
+        () ->
+            world
+                .at(site)
+                .delete(
+                    USER,
+                    new ObjectKey(ResourceKind.CONFIG_MAP, group.namespace(), ApiGroups.FENCE),
+                    null));
+  }
+
+  private void dropGroup(Group group) {
+    String at = group.onQuorumCluster() ? World.QUORUM : anySite();
+    act(
+        "user",
+        () -> "deletes group " + group + " on " + at,
+        () -> world.at(at).delete(USER, groupKey(at, group), null));
+    String home = group.onQuorumCluster() ? World.QUORUM : World.EAST;
+    again(
+        2,
+        5,
+        () ->
+            act(
                 "user",
-                () -> "deletes the GroupOwnership of " + group,
-                () ->
-                        world.at(World.QUORUM)
-                                .delete(
-                                        USER,
-                                        new ObjectKey(
-                                                ResourceKind.GROUP_OWNERSHIP,
-                                                "dr-" + group.deployment(),
-                                                group.ownershipName()),
-                                        null));
-    }
+                () -> "recreates group " + group,
+                () -> world.writeGroup(group, group.members())),
+        () -> world.at(home).get(groupKey(home, group)).isEmpty());
+  }
 
-    private void dropFence(String site, Group group) {
-        act(
-                "user",
-                () -> "deletes the fence on " + site,
-                () ->
-                        world.at(site)
-                                .delete(
-                                        USER,
-                                        new ObjectKey(
-                                                ResourceKind.CONFIG_MAP,
-                                                group.namespace(),
-                                                ApiGroups.FENCE),
-                                        null));
-    }
-
-    private void dropGroup(Group group) {
-        String at = group.onQuorumCluster() ? World.QUORUM : anySite();
-        act(
-                "user",
-                () -> "deletes group " + group + " on " + at,
-                () -> world.at(at).delete(USER, groupKey(at, group), null));
-        String home = group.onQuorumCluster() ? World.QUORUM : World.EAST;
-        again(
-                2,
-                5,
-                () ->
-                        act(
-                                "user",
-                                () -> "recreates group " + group,
-                                () -> world.writeGroup(group, group.members())),
-                () -> world.at(home).get(groupKey(home, group)).isEmpty());
-    }
-
-    private void killInstance(String site, Machine machine) {
-        act(
-                "user",
-                () -> "deletes VMI " + machine + " on " + site,
-                () ->
-                        world.at(site)
-                                .delete(
-                                        USER,
-                                        new ObjectKey(
-                                                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                                                machine.namespace(),
-                                                machine.name()),
-                                        null));
-    }
+  private void killInstance(String site, Machine machine) {
+    act(
+        "user",
+        () -> "deletes VMI " + machine + " on " + site,
+        () ->
+            world
+                .at(site)
+                .delete(
+                    USER,
+                    new ObjectKey(
+                        ResourceKind.VIRTUAL_MACHINE_INSTANCE, machine.namespace(), machine.name()),
+                    null));
+  }
 }

@@ -15,33 +15,33 @@ import java.util.concurrent.LinkedBlockingQueue;
  */
 final class Worker {
 
-    private static final int ORPHANED = 3;
+  private static final int ORPHANED = 3;
 
-    private Worker() {}
+  private Worker() {}
 
-    public static void main(String[] arguments) throws InterruptedException {
-        PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
-        // Other output must not appear between the outcomes.
-        System.setOut(System.err);
-        BlockingQueue<String> jobs = new LinkedBlockingQueue<>();
-        Thread.ofPlatform().daemon().name("jobs").start(() -> read(jobs));
-        while (true) {
-            out.print(Job.read(jobs.take()).run().written() + "\n");
-            out.flush();
-        }
+  public static void main(String[] arguments) throws InterruptedException {
+    PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
+    // Other output must not appear between the outcomes.
+    System.setOut(System.err);
+    BlockingQueue<String> jobs = new LinkedBlockingQueue<>();
+    Thread.ofPlatform().daemon().name("jobs").start(() -> read(jobs));
+    while (true) {
+      out.print(Job.read(jobs.take()).run().written() + "\n");
+      out.flush();
     }
+  }
 
-    private static void read(BlockingQueue<String> jobs) {
-        try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            String line = in.readLine();
-            while (line != null) {
-                jobs.add(line);
-                line = in.readLine();
-            }
-        } catch (IOException e) {
-            // Equivalent to the end of the input.
-        }
-        Runtime.getRuntime().halt(ORPHANED);
+  private static void read(BlockingQueue<String> jobs) {
+    try (BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+      String line = in.readLine();
+      while (line != null) {
+        jobs.add(line);
+        line = in.readLine();
+      }
+    } catch (IOException e) {
+      // Equivalent to the end of the input.
     }
+    Runtime.getRuntime().halt(ORPHANED);
+  }
 }

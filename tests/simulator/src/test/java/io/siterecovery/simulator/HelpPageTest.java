@@ -14,26 +14,26 @@ import picocli.CommandLine.Help.Ansi;
 /** Checks the page that {@code bin/simulate --help} prints. */
 class HelpPageTest {
 
-    private static final Path PAGE = Path.of("../../bin/help/simulate.txt");
-    private static final String WRITE =
-            "mvn -pl tests/simulator test -Dtest=HelpPageTest -Dsurefire.failIfNoSpecifiedTests=false"
-                    + " -Dhelp.write=true";
+  private static final Path PAGE = Path.of("../../bin/help/simulate.txt");
+  private static final String WRITE =
+      "mvn -pl tests/simulator test -Dtest=HelpPageTest -Dsurefire.failIfNoSpecifiedTests=false"
+          + " -Dhelp.write=true";
 
-    @Test
-    void it_is_what_the_program_says() throws IOException {
-        String message = new CommandLine(new Simulate()).getUsageMessage(Ansi.OFF);
-        if (Boolean.getBoolean("help.write")) {
-            Files.writeString(PAGE, message);
-        }
-        assertThat(Files.readString(PAGE))
-                .as("bin/help is out of date; regenerate it with: %s", WRITE)
-                .isEqualTo(message);
+  @Test
+  void it_is_what_the_program_says() throws IOException {
+    String message = new CommandLine(new Simulate()).getUsageMessage(Ansi.OFF);
+    if (Boolean.getBoolean("help.write")) {
+      Files.writeString(PAGE, message);
     }
+    assertThat(Files.readString(PAGE))
+        .as("bin/help is out of date; regenerate it with: %s", WRITE)
+        .isEqualTo(message);
+  }
 
-    @Test
-    void a_wrong_option_ends_it_with_2() {
-        CommandLine simulate = new CommandLine(new Simulate());
-        simulate.setErr(new PrintWriter(Writer.nullWriter()));
-        assertThat(simulate.execute("--no-such-option")).isEqualTo(2);
-    }
+  @Test
+  void a_wrong_option_ends_it_with_2() {
+    CommandLine simulate = new CommandLine(new Simulate());
+    simulate.setErr(new PrintWriter(Writer.nullWriter()));
+    assertThat(simulate.execute("--no-such-option")).isEqualTo(2);
+  }
 }

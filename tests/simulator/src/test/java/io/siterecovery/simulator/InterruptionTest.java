@@ -18,61 +18,60 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("thorough")
 class InterruptionTest {
 
-    /**
-     * A build runs every fifth case. Together these cases cover each write, each interruption and
-     * both successors.
-     */
-    @ParameterizedTest
-    @EnumSource
-    void ends_as_without_it(Operation operation) {
-        interrupt(operation, 5);
-    }
+  /**
+   * A build runs every fifth case. Together these cases cover each write, each interruption and
+   * both successors.
+   */
+  @ParameterizedTest
+  @EnumSource
+  void ends_as_without_it(Operation operation) {
+    interrupt(operation, 5);
+  }
 
-    @ParameterizedTest
-    @EnumSource
-    @Tag("full")
-    void ends_as_without_any_of_them(Operation operation) {
-        interrupt(operation, 1);
-    }
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void ends_as_without_any_of_them(Operation operation) {
+    interrupt(operation, 1);
+  }
 
-    private static void interrupt(Operation operation, int oneOf) {
-        List<Outcome> calm = new ArrayList<>();
-        Workers.ALL.run(
-                List.<Job>of(job(operation, 0, Mode.ENDS_BEFORE, Successor.SAME)).iterator(),
-                (_, outcome) -> calm.add(outcome));
-        Outcome undisturbed = calm.getFirst();
-        assertThat(undisturbed.violation()).isEmpty();
-        assertThat(undisturbed.results().toString()).contains(operation.end());
-        List<Job> jobs = new ArrayList<>();
-        int number = 0;
-        for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
-            for (Mode how : Mode.values()) {
-                for (Successor who : Successor.values()) {
-                    if ((number++ + at) % oneOf == 0) {
-                        jobs.add(job(operation, at, how, who));
-                    }
-                }
-            }
+  private static void interrupt(Operation operation, int oneOf) {
+    List<Outcome> calm = new ArrayList<>();
+    Workers.ALL.run(
+        List.<Job>of(job(operation, 0, Mode.ENDS_BEFORE, Successor.SAME)).iterator(),
+        (_, outcome) -> calm.add(outcome));
+    Outcome undisturbed = calm.getFirst();
+    assertThat(undisturbed.violation()).isEmpty();
+    assertThat(undisturbed.results().toString()).contains(operation.end());
+    List<Job> jobs = new ArrayList<>();
+    int number = 0;
+    for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
+      for (Mode how : Mode.values()) {
+        for (Successor who : Successor.values()) {
+          if ((number++ + at) % oneOf == 0) {
+            jobs.add(job(operation, at, how, who));
+          }
         }
-        List<String> others = new ArrayList<>();
-        List<Outcome> all = new ArrayList<>();
-        Workers.ALL.run(
-                jobs.iterator(),
-                (job, outcome) -> {
-                    all.add(outcome);
-                    boolean same = outcome.results().equals(undisturbed.results());
-                    if (!same || outcome.violation().isPresent()) {
-                        others.add(job.written() + ": " + outcome.violation() + outcome.results());
-                    }
-                });
-        System.out.printf(
-                "%s: %d writes, %d interruptions%n",
-                operation, undisturbed.runTrace().size(), all.size());
-        assertThat(others).as("without: " + undisturbed.results()).isEmpty();
-        assertThat(all).hasSameSizeAs(jobs).isNotEmpty();
+      }
     }
+    List<String> others = new ArrayList<>();
+    List<Outcome> all = new ArrayList<>();
+    Workers.ALL.run(
+        jobs.iterator(),
+        (job, outcome) -> {
+          all.add(outcome);
+          boolean same = outcome.results().equals(undisturbed.results());
+          if (!same || outcome.violation().isPresent()) {
+            others.add(job.written() + ": " + outcome.violation() + outcome.results());
+          }
+        });
+    System.out.printf(
+        "%s: %d writes, %d interruptions%n", operation, undisturbed.runTrace().size(), all.size());
+    assertThat(others).as("without: " + undisturbed.results()).isEmpty();
+    assertThat(all).hasSameSizeAs(jobs).isNotEmpty();
+  }
 
-    private static Job job(Operation operation, int at, Mode how, Successor who) {
-        return new Job.Interrupted(operation, at, how, who, false);
-    }
+  private static Job job(Operation operation, int at, Mode how, Successor who) {
+    return new Job.Interrupted(operation, at, how, who, false);
+  }
 }

@@ -28,100 +28,97 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("thorough")
 class LayoutsTest {
 
-    private static final int BATCH = 4;
-    private static final int MAX_SCHEDULES = 60;
+  private static final int BATCH = 4;
+  private static final int MAX_SCHEDULES = 60;
 
-    @Test
-    void a_tie_breaker_carries_production_through_a_link_cut_and_allows_automatic_failover() {
-        reaches("thirdsite,replication,sites", WRITES_DURING_A_LINK_CUT, AUTOMATIC_FAILOVER);
-    }
+  @Test
+  void a_tie_breaker_carries_production_through_a_link_cut_and_allows_automatic_failover() {
+    reaches("thirdsite,replication,sites", WRITES_DURING_A_LINK_CUT, AUTOMATIC_FAILOVER);
+  }
 
-    @Test
-    void vms_on_diskless_nodes_are_recovered_and_fail_back() {
-        reaches(
-                "diskless,rescues,replication",
-                WRITES_ON_A_DISKLESS_NODE,
-                CONFIRMED_FAILOVER,
-                FAILBACK_AFTER_A_SITE_LOSS);
-    }
+  @Test
+  void vms_on_diskless_nodes_are_recovered_and_fail_back() {
+    reaches(
+        "diskless,rescues,replication",
+        WRITES_ON_A_DISKLESS_NODE,
+        CONFIRMED_FAILOVER,
+        FAILBACK_AFTER_A_SITE_LOSS);
+  }
 
-    @Test
-    void disks_of_the_drbd_operator_are_failed_over_and_recovered_and_fail_back() {
-        reaches("operator", PLANNED_FAILOVER);
-        reaches("operator,rescues,replication", CONFIRMED_FAILOVER, FAILBACK_AFTER_A_SITE_LOSS);
-    }
+  @Test
+  void disks_of_the_drbd_operator_are_failed_over_and_recovered_and_fail_back() {
+    reaches("operator", PLANNED_FAILOVER);
+    reaches("operator,rescues,replication", CONFIRMED_FAILOVER, FAILBACK_AFTER_A_SITE_LOSS);
+  }
 
-    @Test
-    void the_drbd_operator_has_no_diskless_nodes() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> FaultKind.parse("default,operator,diskless"))
-                .withMessage("operator cannot be combined with thirdsite, diskless or networks");
-    }
+  @Test
+  void the_drbd_operator_has_no_diskless_nodes() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> FaultKind.parse("default,operator,diskless"))
+        .withMessage("operator cannot be combined with thirdsite, diskless or networks");
+  }
 
-    static Stream<String> mutants() {
-        return Mutants.OF_LAYOUTS.stream().map(Mutant::name);
-    }
+  static Stream<String> mutants() {
+    return Mutants.OF_LAYOUTS.stream().map(Mutant::name);
+  }
 
-    @ParameterizedTest
-    @MethodSource("mutants")
-    void a_bug_that_only_this_layout_shows_is_found(String name) {
-        Set<FaultKind> faults = RevealingFaults.of(name);
-        Outcome found =
-                runUntil(faults, name, done -> done.stream().anyMatch(LayoutsTest::violates))
-                        .stream()
-                        .filter(LayoutsTest::violates)
-                        .min(Comparator.comparingLong(Outcome::seed))
-                        .orElseThrow();
-        assertThat(run(List.of(found.seed()), faults, "").getFirst().violation()).isEmpty();
-    }
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void a_bug_that_only_this_layout_shows_is_found(String name) {
+    Set<FaultKind> faults = RevealingFaults.of(name);
+    Outcome found =
+        runUntil(faults, name, done -> done.stream().anyMatch(LayoutsTest::violates)).stream()
+            .filter(LayoutsTest::violates)
+            .min(Comparator.comparingLong(Outcome::seed))
+            .orElseThrow();
+    assertThat(run(List.of(found.seed()), faults, "").getFirst().violation()).isEmpty();
+  }
 
-    private static void reaches(String faults, Situation... situations) {
-        List<String> wanted = Stream.of(situations).map(Situation::label).toList();
-        List<Outcome> outcomes =
-                runUntil(FaultKind.parse(faults), "", done -> results(done).containsAll(wanted));
-        for (Outcome outcome : outcomes) {
-            assertThat(outcome.violation())
-                    .as("bin/simulate --seed %d --faults %s", outcome.seed(), faults)
-                    .isEmpty();
-        }
-        assertThat(results(outcomes)).containsAll(wanted);
+  private static void reaches(String faults, Situation... situations) {
+    List<String> wanted = Stream.of(situations).map(Situation::label).toList();
+    List<Outcome> outcomes =
+        runUntil(FaultKind.parse(faults), "", done -> results(done).containsAll(wanted));
+    for (Outcome outcome : outcomes) {
+      assertThat(outcome.violation())
+          .as("bin/simulate --seed %d --faults %s", outcome.seed(), faults)
+          .isEmpty();
     }
+    assertThat(results(outcomes)).containsAll(wanted);
+  }
 
-    /**
-     * A change to the control plane's calls changes what a seed does, so no seed is pinned. Whole
-     * batches keep the set of seeds independent of the number of workers.
-     */
-    private static List<Outcome> runUntil(
-            Set<FaultKind> faults, String mutant, Predicate<List<Outcome>> enough) {
-        List<Long> seeds =
-                LongStream.iterate(1, seed -> seed + 1)
-                        .filter(seed -> Schedule.picksAll(seed, faults))
-                        .limit(MAX_SCHEDULES)
-                        .boxed()
-                        .toList();
-        List<Outcome> done = new ArrayList<>();
-        for (int from = 0; from < MAX_SCHEDULES && !enough.test(done); from += BATCH) {
-            done.addAll(run(seeds.subList(from, from + BATCH), faults, mutant));
-        }
-        return done;
+  /**
+   * A change to the control plane's calls changes what a seed does, so no seed is pinned. Whole
+   * batches keep the set of seeds independent of the number of workers.
+   */
+  private static List<Outcome> runUntil(
+      Set<FaultKind> faults, String mutant, Predicate<List<Outcome>> enough) {
+    List<Long> seeds =
+        LongStream.iterate(1, seed -> seed + 1)
+            .filter(seed -> Schedule.picksAll(seed, faults))
+            .limit(MAX_SCHEDULES)
+            .boxed()
+            .toList();
+    List<Outcome> done = new ArrayList<>();
+    for (int from = 0; from < MAX_SCHEDULES && !enough.test(done); from += BATCH) {
+      done.addAll(run(seeds.subList(from, from + BATCH), faults, mutant));
     }
+    return done;
+  }
 
-    private static List<Outcome> run(List<Long> seeds, Set<FaultKind> faults, String mutant) {
-        List<Outcome> outcomes = new ArrayList<>();
-        Workers.ALL.run(
-                seeds.stream()
-                        .<Job>map(seed -> new Job.Seeded(seed, faults, mutant, false))
-                        .iterator(),
-                (_, outcome) -> outcomes.add(outcome));
-        assertThat(outcomes).hasSameSizeAs(seeds);
-        return outcomes;
-    }
+  private static List<Outcome> run(List<Long> seeds, Set<FaultKind> faults, String mutant) {
+    List<Outcome> outcomes = new ArrayList<>();
+    Workers.ALL.run(
+        seeds.stream().<Job>map(seed -> new Job.Seeded(seed, faults, mutant, false)).iterator(),
+        (_, outcome) -> outcomes.add(outcome));
+    assertThat(outcomes).hasSameSizeAs(seeds);
+    return outcomes;
+  }
 
-    private static boolean violates(Outcome outcome) {
-        return outcome.violation().isPresent();
-    }
+  private static boolean violates(Outcome outcome) {
+    return outcome.violation().isPresent();
+  }
 
-    private static List<String> results(List<Outcome> outcomes) {
-        return outcomes.stream().flatMap(outcome -> outcome.results().keySet().stream()).toList();
-    }
+  private static List<String> results(List<Outcome> outcomes) {
+    return outcomes.stream().flatMap(outcome -> outcome.results().keySet().stream()).toList();
+  }
 }

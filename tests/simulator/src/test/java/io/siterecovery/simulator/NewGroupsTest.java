@@ -13,54 +13,54 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class NewGroupsTest {
 
-    private static final int GROUPS = 40;
-    private static final int VMS = 2;
+  private static final int GROUPS = 40;
+  private static final int VMS = 2;
 
-    @Test
-    void each_object_is_written_once_and_each_status_when_the_work_has_ended() {
-        Map<String, Integer> counts = protect(0);
-        assertThat(counts)
-                .containsEntry("east merge VirtualMachine", GROUPS * VMS)
-                .containsEntry("west create PersistentVolume", GROUPS * VMS)
-                .containsEntry("west create PersistentVolumeClaim", GROUPS * VMS)
-                .containsEntry("west create VirtualMachine", GROUPS * VMS)
-                .containsEntry("west create ProtectionGroup", GROUPS)
-                .containsEntry("quorum create GroupOwnership", GROUPS)
-                .containsEntry("quorum patch GroupOwnership", GROUPS);
-        assertThat(statuses(counts)).isLessThan(2.2);
-        assertThat(decisions(counts)).isLessThan(11);
-    }
+  @Test
+  void each_object_is_written_once_and_each_status_when_the_work_has_ended() {
+    Map<String, Integer> counts = protect(0);
+    assertThat(counts)
+        .containsEntry("east merge VirtualMachine", GROUPS * VMS)
+        .containsEntry("west create PersistentVolume", GROUPS * VMS)
+        .containsEntry("west create PersistentVolumeClaim", GROUPS * VMS)
+        .containsEntry("west create VirtualMachine", GROUPS * VMS)
+        .containsEntry("west create ProtectionGroup", GROUPS)
+        .containsEntry("quorum create GroupOwnership", GROUPS)
+        .containsEntry("quorum patch GroupOwnership", GROUPS);
+    assertThat(statuses(counts)).isLessThan(2.2);
+    assertThat(decisions(counts)).isLessThan(11);
+  }
 
-    @Test
-    void a_busy_control_plane_writes_few_intermediate_statuses() {
-        Map<String, Integer> counts = protect(20);
-        assertThat(statuses(counts)).isLessThan(3.5);
-        assertThat(decisions(counts)).isLessThan(16);
-    }
+  @Test
+  void a_busy_control_plane_writes_few_intermediate_statuses() {
+    Map<String, Integer> counts = protect(20);
+    assertThat(statuses(counts)).isLessThan(3.5);
+    assertThat(decisions(counts)).isLessThan(16);
+  }
 
-    /** Statuses per group, without the write of {@code activeCluster} before its first sync. */
-    private static double statuses(Map<String, Integer> counts) {
-        return (count(counts, "east patch status of ProtectionGroup")
-                        + count(counts, "west patch status of ProtectionGroup")
-                        - GROUPS)
-                / (double) GROUPS;
-    }
+  /** Statuses per group, without the write of {@code activeCluster} before its first sync. */
+  private static double statuses(Map<String, Integer> counts) {
+    return (count(counts, "east patch status of ProtectionGroup")
+            + count(counts, "west patch status of ProtectionGroup")
+            - GROUPS)
+        / (double) GROUPS;
+  }
 
-    private static double decisions(Map<String, Integer> counts) {
-        return count(counts, NewGroups.DECISIONS) / (double) GROUPS;
-    }
+  private static double decisions(Map<String, Integer> counts) {
+    return count(counts, NewGroups.DECISIONS) / (double) GROUPS;
+  }
 
-    private static int count(Map<String, Integer> counts, String what) {
-        return Objects.requireNonNull(counts.get(what), what);
-    }
+  private static int count(Map<String, Integer> counts, String what) {
+    return Objects.requireNonNull(counts.get(what), what);
+  }
 
-    private static Map<String, Integer> protect(int taskMillis) {
-        List<Outcome> outcomes = new ArrayList<>();
-        Workers.ALL.run(
-                List.<Job>of(new Job.Fresh(GROUPS, VMS, taskMillis)).iterator(),
-                (_, outcome) -> outcomes.add(outcome));
-        Outcome outcome = outcomes.getFirst();
-        assertThat(outcome.violation()).isEmpty();
-        return outcome.results();
-    }
+  private static Map<String, Integer> protect(int taskMillis) {
+    List<Outcome> outcomes = new ArrayList<>();
+    Workers.ALL.run(
+        List.<Job>of(new Job.Fresh(GROUPS, VMS, taskMillis)).iterator(),
+        (_, outcome) -> outcomes.add(outcome));
+    Outcome outcome = outcomes.getFirst();
+    assertThat(outcome.violation()).isEmpty();
+    return outcome.results();
+  }
 }

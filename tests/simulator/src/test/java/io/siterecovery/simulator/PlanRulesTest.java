@@ -21,132 +21,120 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Recovery runs keep their invariants, and end the same way, whichever write is interrupted. */
 @Tag("thorough")
 class PlanRulesTest {
-    /** The rule that must detect a mutant, by the first word of its name. */
-    private static final Map<String, String> RULES =
-            Map.ofEntries(
-                    Map.entry("approved", "ApprovalPrecedesTransfer"),
-                    Map.entry("bubble", "HooksStayInTestNetwork"),
-                    Map.entry("commit", "CommitPrecedesTransfer"),
-                    Map.entry("consent", "HooksNeedConsent"),
-                    Map.entry("forward", "CommittedRunsFinish"),
-                    Map.entry("honest", "RunResultIsTrue"),
-                    Map.entry("once", "OneObjectPerAttempt"),
-                    Map.entry("recorded", "EveryStepHasAResult"),
-                    Map.entry("rescue", "RunsNeverBlockEmergencies"),
-                    Map.entry("returned", "RollbackRestoresService"),
-                    Map.entry("seen", "RunsYieldToUsers"),
-                    Map.entry("stages", "StageOrder"));
+  /** The rule that must detect a mutant, by the first word of its name. */
+  private static final Map<String, String> RULES =
+      Map.ofEntries(
+          Map.entry("approved", "ApprovalPrecedesTransfer"),
+          Map.entry("bubble", "HooksStayInTestNetwork"),
+          Map.entry("commit", "CommitPrecedesTransfer"),
+          Map.entry("consent", "HooksNeedConsent"),
+          Map.entry("forward", "CommittedRunsFinish"),
+          Map.entry("honest", "RunResultIsTrue"),
+          Map.entry("once", "OneObjectPerAttempt"),
+          Map.entry("recorded", "EveryStepHasAResult"),
+          Map.entry("rescue", "RunsNeverBlockEmergencies"),
+          Map.entry("returned", "RollbackRestoresService"),
+          Map.entry("seen", "RunsYieldToUsers"),
+          Map.entry("stages", "StageOrder"));
 
-    @ParameterizedTest
-    @EnumSource
-    void sampled_interruptions_do_not_change_the_outcome(Course course) {
-        interrupt(course, Integer.getInteger("plans.oneOf", 151));
-    }
+  @ParameterizedTest
+  @EnumSource
+  void sampled_interruptions_do_not_change_the_outcome(Course course) {
+    interrupt(course, Integer.getInteger("plans.oneOf", 151));
+  }
 
-    @ParameterizedTest
-    @EnumSource
-    @Tag("full")
-    void no_interruption_changes_the_outcome(Course course) {
-        interrupt(course, 1);
-    }
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void no_interruption_changes_the_outcome(Course course) {
+    interrupt(course, 1);
+  }
 
-    static Stream<String> mutants() {
-        return Mutants.OF_PLANS.stream().map(Mutant::name);
-    }
+  static Stream<String> mutants() {
+    return Mutants.OF_PLANS.stream().map(Mutant::name);
+  }
 
-    @ParameterizedTest
-    @MethodSource("mutants")
-    void a_planted_bug_is_found_by_its_invariant(String mutant) {
-        String rule = mutant.split("-", 2)[0];
-        Course course =
-                mutant.equals("consent-hook")
-                        ? Course.WITHDRAWN
-                        : Map.of(
-                                        "returned",
-                                        Course.CANCELLED,
-                                        "rescue",
-                                        Course.PREEMPTED,
-                                        "bubble",
-                                        Course.TEST,
-                                        "forward",
-                                        Course.EVACUATED,
-                                        "seen",
-                                        Course.OVERTAKEN,
-                                        "recorded",
-                                        Course.SUPERSEDED)
-                                .getOrDefault(rule, Course.APPROVED);
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void a_planted_bug_is_found_by_its_invariant(String mutant) {
+    String rule = mutant.split("-", 2)[0];
+    Course course =
+        mutant.equals("consent-hook")
+            ? Course.WITHDRAWN
+            : Map.of(
+                    "returned",
+                    Course.CANCELLED,
+                    "rescue",
+                    Course.PREEMPTED,
+                    "bubble",
+                    Course.TEST,
+                    "forward",
+                    Course.EVACUATED,
+                    "seen",
+                    Course.OVERTAKEN,
+                    "recorded",
+                    Course.SUPERSEDED)
+                .getOrDefault(rule, Course.APPROVED);
 
-        assertThat(undisturbed(course, mutant).violation())
-                .map(Violation::rule)
-                .hasValue(Objects.requireNonNull(RULES.get(rule)));
-    }
+    assertThat(undisturbed(course, mutant).violation())
+        .map(Violation::rule)
+        .hasValue(Objects.requireNonNull(RULES.get(rule)));
+  }
 
-    private static String expected(Course course) {
-        return switch (course) {
-            case OVERTAKEN -> "Failed Partial, 2 at east, 1 at west";
-            case APPROVED, EXPIRED, PREEMPTED, EVACUATED ->
-                    "Completed Verified, 0 at east, 3 at west";
-            case EMERGENCY, WITHDRAWN -> "Completed Unverified, 0 at east, 3 at west";
-            case TEST -> "Completed Verified, 3 at east, 0 at west";
-            case CANCELLED, UNVERIFIABLE -> "Failed RolledBack, 3 at east, 0 at west";
-            case REJECTED -> "Failed Unverified, 0 at east, 3 at west";
-            case SUPERSEDED -> "Failed Partial, Completed Unverified, 0 at east, 3 at west";
-        };
-    }
+  private static String expected(Course course) {
+    return switch (course) {
+      case OVERTAKEN -> "Failed Partial, 2 at east, 1 at west";
+      case APPROVED, EXPIRED, PREEMPTED, EVACUATED -> "Completed Verified, 0 at east, 3 at west";
+      case EMERGENCY, WITHDRAWN -> "Completed Unverified, 0 at east, 3 at west";
+      case TEST -> "Completed Verified, 3 at east, 0 at west";
+      case CANCELLED, UNVERIFIABLE -> "Failed RolledBack, 3 at east, 0 at west";
+      case REJECTED -> "Failed Unverified, 0 at east, 3 at west";
+      case SUPERSEDED -> "Failed Partial, Completed Unverified, 0 at east, 3 at west";
+    };
+  }
 
-    /**
-     * A test gives up if its instance ends during a snapshot, so that production's writes resume.
-     */
-    private static boolean isExpected(Course course, Outcome outcome) {
-        return outcome.results().containsKey(expected(course))
-                || (course == Course.TEST
-                        && outcome.results()
-                                .containsKey("Failed Partial in a snapshot, 3 at east, 0 at west"));
-    }
+  /** A test gives up if its instance ends during a snapshot, so that production's writes resume. */
+  private static boolean isExpected(Course course, Outcome outcome) {
+    return outcome.results().containsKey(expected(course))
+        || (course == Course.TEST
+            && outcome.results().containsKey("Failed Partial in a snapshot, 3 at east, 0 at west"));
+  }
 
-    private static void interrupt(Course course, int oneOf) {
-        Outcome undisturbed = undisturbed(course, "");
-        assertThat(undisturbed.violation()).isEmpty();
-        assertThat(undisturbed.results()).containsOnlyKeys(expected(course));
-        List<Job> jobs = new ArrayList<>();
-        int number = 0;
-        for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
-            for (Mode how : Mode.values()) {
-                for (Successor who : Successor.values()) {
-                    if (number++ % oneOf == 0) {
-                        jobs.add(new Job.Planned(course, at, how, who, "", false));
-                    }
-                }
-            }
+  private static void interrupt(Course course, int oneOf) {
+    Outcome undisturbed = undisturbed(course, "");
+    assertThat(undisturbed.violation()).isEmpty();
+    assertThat(undisturbed.results()).containsOnlyKeys(expected(course));
+    List<Job> jobs = new ArrayList<>();
+    int number = 0;
+    for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
+      for (Mode how : Mode.values()) {
+        for (Successor who : Successor.values()) {
+          if (number++ % oneOf == 0) {
+            jobs.add(new Job.Planned(course, at, how, who, "", false));
+          }
         }
-        List<String> wrong = new ArrayList<>();
-        Workers.ALL.run(
-                jobs.iterator(),
-                (job, outcome) -> {
-                    if (outcome.violation().isPresent() || !isExpected(course, outcome)) {
-                        wrong.add(
-                                "%s: %s %s"
-                                        .formatted(
-                                                job.written(),
-                                                outcome.violation(),
-                                                outcome.results()));
-                    }
-                });
-        System.out.printf(
-                "%s: %d writes, %d interruptions%n",
-                course, undisturbed.runTrace().size(), jobs.size());
-        assertThat(jobs).isNotEmpty();
-        assertThat(wrong).isEmpty();
+      }
     }
+    List<String> wrong = new ArrayList<>();
+    Workers.ALL.run(
+        jobs.iterator(),
+        (job, outcome) -> {
+          if (outcome.violation().isPresent() || !isExpected(course, outcome)) {
+            wrong.add("%s: %s %s".formatted(job.written(), outcome.violation(), outcome.results()));
+          }
+        });
+    System.out.printf(
+        "%s: %d writes, %d interruptions%n", course, undisturbed.runTrace().size(), jobs.size());
+    assertThat(jobs).isNotEmpty();
+    assertThat(wrong).isEmpty();
+  }
 
-    private static Outcome undisturbed(Course course, String mutant) {
-        List<Outcome> all = new ArrayList<>();
-        Workers.ALL.run(
-                List.<Job>of(
-                                new Job.Planned(
-                                        course, 0, Mode.ENDS_BEFORE, Successor.SAME, mutant, false))
-                        .iterator(),
-                (_, outcome) -> all.add(outcome));
-        return all.getFirst();
-    }
+  private static Outcome undisturbed(Course course, String mutant) {
+    List<Outcome> all = new ArrayList<>();
+    Workers.ALL.run(
+        List.<Job>of(new Job.Planned(course, 0, Mode.ENDS_BEFORE, Successor.SAME, mutant, false))
+            .iterator(),
+        (_, outcome) -> all.add(outcome));
+    return all.getFirst();
+  }
 }

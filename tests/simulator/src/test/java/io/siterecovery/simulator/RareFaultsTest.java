@@ -11,29 +11,29 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class RareFaultsTest {
 
-    private static final int SCHEDULES = 50;
+  private static final int SCHEDULES = 50;
 
-    /** A group's active site is recovered from the fencing tokens on its VMs. */
-    @Test
-    void no_group_runs_twice_or_stays_dark_for_want_of_its_record() {
-        holds(FaultKind.RECORDS);
-    }
+  /** A group's active site is recovered from the fencing tokens on its VMs. */
+  @Test
+  void no_group_runs_twice_or_stays_dark_for_want_of_its_record() {
+    holds(FaultKind.RECORDS);
+  }
 
-    @Test
-    void nor_while_vms_leave_their_groups_and_come_back() {
-        holds(FaultKind.MEMBERS);
-    }
+  @Test
+  void nor_while_vms_leave_their_groups_and_come_back() {
+    holds(FaultKind.MEMBERS);
+  }
 
-    private static void holds(FaultKind fault) {
-        Set<FaultKind> faults =
-                EnumSet.of(
-                        fault,
-                        FaultKind.ORDERS,
-                        FaultKind.SITES,
-                        FaultKind.EMERGENCIES,
-                        FaultKind.CRASHES,
-                        FaultKind.PAUSES,
-                        FaultKind.CALLS);
-        Workers.check(SCHEDULES, faults, "");
-    }
+  private static void holds(FaultKind fault) {
+    Set<FaultKind> faults =
+        EnumSet.of(
+            fault,
+            FaultKind.ORDERS,
+            FaultKind.SITES,
+            FaultKind.EMERGENCIES,
+            FaultKind.CRASHES,
+            FaultKind.PAUSES,
+            FaultKind.CALLS);
+    Workers.check(SCHEDULES, faults, "");
+  }
 }

@@ -6,18 +6,18 @@ import org.junit.jupiter.api.Test;
 /** Runs schedules for the first tier of tests. Schedules with lost sites take too long for it. */
 class SampleTest {
 
-    private static final int SCHEDULES = 200;
+  private static final int SCHEDULES = 200;
 
-    @Test
-    void no_invariant_breaks_in_the_first_schedules() {
-        Workers.check(
-                SCHEDULES,
-                Set.of(
-                        FaultKind.CALLS,
-                        FaultKind.CRASHES,
-                        FaultKind.PAUSES,
-                        FaultKind.ORDERS,
-                        FaultKind.PEOPLE),
-                "");
-    }
+  @Test
+  void no_invariant_breaks_in_the_first_schedules() {
+    Workers.check(
+        SCHEDULES,
+        Set.of(
+            FaultKind.CALLS,
+            FaultKind.CRASHES,
+            FaultKind.PAUSES,
+            FaultKind.ORDERS,
+            FaultKind.PEOPLE),
+        "");
+  }
 }

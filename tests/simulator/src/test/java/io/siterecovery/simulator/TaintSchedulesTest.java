@@ -18,32 +18,29 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("thorough")
 class TaintSchedulesTest {
 
-    private static final int SCHEDULES = 50;
-    private static final int QUICK = 200;
+  private static final int SCHEDULES = 50;
+  private static final int QUICK = 200;
 
-    @Test
-    void no_invariant_breaks_where_nodes_are_closed() {
-        Set<FaultKind> faults = EnumSet.copyOf(FaultKind.aroundPlannedOnes());
-        faults.add(FaultKind.TAINTS);
-        Tally tally = Workers.check(SCHEDULES, faults, "");
-        assertThat(tally.ended("Failed UnsafeToRemoveTaints")).isPositive();
-    }
+  @Test
+  void no_invariant_breaks_where_nodes_are_closed() {
+    Set<FaultKind> faults = EnumSet.copyOf(FaultKind.aroundPlannedOnes());
+    faults.add(FaultKind.TAINTS);
+    Tally tally = Workers.check(SCHEDULES, faults, "");
+    assertThat(tally.ended("Failed UnsafeToRemoveTaints")).isPositive();
+  }
 
-    static Stream<String> planted() {
-        return TaintMutants.all().stream().map(Mutant::name);
-    }
+  static Stream<String> planted() {
+    return TaintMutants.all().stream().map(Mutant::name);
+  }
 
-    @ParameterizedTest
-    @MethodSource("planted")
-    void a_planted_bug_is_found(String name) {
-        MutantSearch hunt = new MutantSearch(Workers.ALL, EnumSet.of(FaultKind.TAINTS), 1, QUICK);
-        Mutant mutant =
-                TaintMutants.all().stream()
-                        .filter(m -> m.name().equals(name))
-                        .findFirst()
-                        .orElseThrow();
-        MutantSearch.Result result = hunt.search(mutant);
-        assertThat(result.baselineViolation()).as("without it").isEmpty();
-        assertThat(result.rule()).isEqualTo("OnlyRecordedUntaints");
-    }
+  @ParameterizedTest
+  @MethodSource("planted")
+  void a_planted_bug_is_found(String name) {
+    MutantSearch hunt = new MutantSearch(Workers.ALL, EnumSet.of(FaultKind.TAINTS), 1, QUICK);
+    Mutant mutant =
+        TaintMutants.all().stream().filter(m -> m.name().equals(name)).findFirst().orElseThrow();
+    MutantSearch.Result result = hunt.search(mutant);
+    assertThat(result.baselineViolation()).as("without it").isEmpty();
+    assertThat(result.rule()).isEqualTo("OnlyRecordedUntaints");
+  }
 }

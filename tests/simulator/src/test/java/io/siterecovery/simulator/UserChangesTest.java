@@ -15,35 +15,35 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("thorough")
 class UserChangesTest {
 
-    private static final int SCHEDULES = 50;
-    private static final int MAX_SCHEDULES_FOR_A_BUG = 200;
+  private static final int SCHEDULES = 50;
+  private static final int MAX_SCHEDULES_FOR_A_BUG = 200;
 
-    @Test
-    void edits_and_clones_outlast_failovers_and_lost_sites() {
-        Workers.check(
-                SCHEDULES,
-                EnumSet.of(
-                        FaultKind.CHANGES,
-                        FaultKind.ORDERS,
-                        FaultKind.SITES,
-                        FaultKind.EMERGENCIES,
-                        FaultKind.CRASHES,
-                        FaultKind.CALLS),
-                "");
-    }
+  @Test
+  void edits_and_clones_outlast_failovers_and_lost_sites() {
+    Workers.check(
+        SCHEDULES,
+        EnumSet.of(
+            FaultKind.CHANGES,
+            FaultKind.ORDERS,
+            FaultKind.SITES,
+            FaultKind.EMERGENCIES,
+            FaultKind.CRASHES,
+            FaultKind.CALLS),
+        "");
+  }
 
-    static Stream<String> bugs() {
-        return Mutants.OF_USER_CHANGES.stream().map(Mutant::name);
-    }
+  static Stream<String> bugs() {
+    return Mutants.OF_USER_CHANGES.stream().map(Mutant::name);
+  }
 
-    @ParameterizedTest
-    @MethodSource("bugs")
-    void a_planted_bug_is_found(String name) {
-        MutantSearch.Result result =
-                new MutantSearch(Workers.ALL, RevealingFaults.of(name), 1, MAX_SCHEDULES_FOR_A_BUG)
-                        .search(Mutants.named(name).orElseThrow());
+  @ParameterizedTest
+  @MethodSource("bugs")
+  void a_planted_bug_is_found(String name) {
+    MutantSearch.Result result =
+        new MutantSearch(Workers.ALL, RevealingFaults.of(name), 1, MAX_SCHEDULES_FOR_A_BUG)
+            .search(Mutants.named(name).orElseThrow());
 
-        assertThat(result.baselineViolation()).as("without it").isEmpty();
-        assertThat(result.detected()).isTrue();
-    }
+    assertThat(result.baselineViolation()).as("without it").isEmpty();
+    assertThat(result.detected()).isTrue();
+  }
 }

@@ -14,48 +14,46 @@ import java.util.stream.LongStream;
  */
 final class Workers {
 
-    static final WorkerPool ALL =
-            new WorkerPool(Runtime.getRuntime().availableProcessors(), "nice", "-n", "19");
+  static final WorkerPool ALL =
+      new WorkerPool(Runtime.getRuntime().availableProcessors(), "nice", "-n", "19");
 
-    private record Known(Set<FaultKind> faults, long seed, String rule) {}
+  private record Known(Set<FaultKind> faults, long seed, String rule) {}
 
-    /** Limits of the product, which docs/simulator.md lists with these seeds. */
-    private static final Set<Known> KNOWN =
-            Set.of(new Known(FaultKind.mixed(), 263, "RecoverableVmsRun"));
+  /** Limits of the product, which docs/simulator.md lists with these seeds. */
+  private static final Set<Known> KNOWN =
+      Set.of(new Known(FaultKind.mixed(), 263, "RecoverableVmsRun"));
 
-    /**
-     * Runs the first schedules with these faults. Only known violations may occur.
-     *
-     * @param mutant empty for no planted bug
-     */
-    static Tally check(int schedules, Set<FaultKind> faults, String mutant) {
-        Tally tally = new Tally();
-        List<String> broken = new ArrayList<>();
-        ALL.run(
-                LongStream.rangeClosed(1, schedules)
-                        .mapToObj(seed -> (Job) new Job.Seeded(seed, faults, mutant, false))
-                        .iterator(),
-                (_, outcome) -> {
-                    tally.add(outcome);
-                    outcome.violation()
-                            .filter(found -> !isKnown(faults, outcome.seed(), found.rule()))
-                            .ifPresent(
-                                    violation ->
-                                            broken.add(
-                                                    "bin/simulate --seed %d --faults %s: %s"
-                                                            .formatted(
-                                                                    outcome.seed(),
-                                                                    FaultKind.write(faults),
-                                                                    violation)));
-                });
-        assertThat(broken).isEmpty();
-        assertThat(tally.schedules()).isEqualTo(schedules);
-        return tally;
-    }
+  /**
+   * Runs the first schedules with these faults. Only known violations may occur.
+   *
+   * @param mutant empty for no planted bug
+   */
+  static Tally check(int schedules, Set<FaultKind> faults, String mutant) {
+    Tally tally = new Tally();
+    List<String> broken = new ArrayList<>();
+    ALL.run(
+        LongStream.rangeClosed(1, schedules)
+            .mapToObj(seed -> (Job) new Job.Seeded(seed, faults, mutant, false))
+            .iterator(),
+        (_, outcome) -> {
+          tally.add(outcome);
+          outcome
+              .violation()
+              .filter(found -> !isKnown(faults, outcome.seed(), found.rule()))
+              .ifPresent(
+                  violation ->
+                      broken.add(
+                          "bin/simulate --seed %d --faults %s: %s"
+                              .formatted(outcome.seed(), FaultKind.write(faults), violation)));
+        });
+    assertThat(broken).isEmpty();
+    assertThat(tally.schedules()).isEqualTo(schedules);
+    return tally;
+  }
 
-    private static boolean isKnown(Set<FaultKind> faults, long seed, String rule) {
-        return KNOWN.contains(new Known(faults, seed, rule));
-    }
+  private static boolean isKnown(Set<FaultKind> faults, long seed, String rule) {
+    return KNOWN.contains(new Known(faults, seed, rule));
+  }
 
-    private Workers() {}
+  private Workers() {}
 }

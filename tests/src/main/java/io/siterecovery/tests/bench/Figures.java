@@ -8,32 +8,32 @@ import java.util.Map;
 /** The results of a benchmark, in the order of its JSON output. */
 final class Figures {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final double THOUSANDTHS = 1000;
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final double THOUSANDTHS = 1000;
 
-    private final Map<String, Object> figures = new LinkedHashMap<>();
+  private final Map<String, Object> figures = new LinkedHashMap<>();
 
-    /** Adds a value rounded to three decimals. A shared machine offers no more precision. */
-    Figures with(String name, double value) {
-        figures.put(name, Math.round(value * THOUSANDTHS) / THOUSANDTHS);
-        return this;
+  /** Adds a value rounded to three decimals. A shared machine offers no more precision. */
+  Figures with(String name, double value) {
+    figures.put(name, Math.round(value * THOUSANDTHS) / THOUSANDTHS);
+    return this;
+  }
+
+  Figures with(String name, long value) {
+    figures.put(name, value);
+    return this;
+  }
+
+  Figures with(String name, Map<String, ?> values) {
+    figures.put(name, values);
+    return this;
+  }
+
+  String toJson() {
+    try {
+      return JSON.writeValueAsString(figures);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
     }
-
-    Figures with(String name, long value) {
-        figures.put(name, value);
-        return this;
-    }
-
-    Figures with(String name, Map<String, ?> values) {
-        figures.put(name, values);
-        return this;
-    }
-
-    String toJson() {
-        try {
-            return JSON.writeValueAsString(figures);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+  }
 }

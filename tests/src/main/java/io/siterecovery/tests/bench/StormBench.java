@@ -13,119 +13,118 @@ import picocli.CommandLine.Option;
 
 /** {@code bin/bench storm}. */
 @Command(
-        name = "storm",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        description = {
-            "Measure recovery from a site loss, from the emergency failovers of all groups until all VMs are running.",
-            "Floor: a client starts the same VMs at the same site without a control plane.",
-            "Ratio: recovery time divided by the floor. Target: 1.3."
-        })
+    name = "storm",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Measure recovery from a site loss, from the emergency failovers of all groups until all VMs are running.",
+      "Floor: a client starts the same VMs at the same site without a control plane.",
+      "Ratio: recovery time divided by the floor. Target: 1.3."
+    })
 final class StormBench implements Callable<Integer> {
 
-    /** The burst of KubeVirt's client, in seconds' worth of requests. */
-    private static final int BURST_SECONDS = 2;
+  /** The burst of KubeVirt's client, in seconds' worth of requests. */
+  private static final int BURST_SECONDS = 2;
 
-    private static final int MAX_DEPLOYMENTS = 100;
+  private static final int MAX_DEPLOYMENTS = 100;
 
-    @Option(
-            names = "--groups",
-            split = ",",
-            paramLabel = "N",
-            defaultValue = "200",
-            description = "total groups across all deployments (default: ${DEFAULT-VALUE})")
-    private List<Integer> sizes = List.of();
+  @Option(
+      names = "--groups",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "200",
+      description = "total groups across all deployments (default: ${DEFAULT-VALUE})")
+  private List<Integer> sizes = List.of();
 
-    @Option(
-            names = "--vms",
-            paramLabel = "K",
-            defaultValue = "5",
-            description = "VMs in a group (default: ${DEFAULT-VALUE})")
-    private int vms;
+  @Option(
+      names = "--vms",
+      paramLabel = "K",
+      defaultValue = "5",
+      description = "VMs in a group (default: ${DEFAULT-VALUE})")
+  private int vms;
 
-    @Option(
-            names = "--deployments",
-            paramLabel = "D",
-            defaultValue = "4",
-            description = "deployments that share the sites (default: ${DEFAULT-VALUE})")
-    private int deployments;
+  @Option(
+      names = "--deployments",
+      paramLabel = "D",
+      defaultValue = "4",
+      description = "deployments that share the sites (default: ${DEFAULT-VALUE})")
+  private int deployments;
 
-    @Option(
-            names = "--boot",
-            paramLabel = "SECONDS",
-            defaultValue = "30",
-            description = "how long a guest takes to boot (default: ${DEFAULT-VALUE})")
-    private int bootSeconds;
+  @Option(
+      names = "--boot",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "how long a guest takes to boot (default: ${DEFAULT-VALUE})")
+  private int bootSeconds;
 
-    @Option(
-            names = "--kubevirt-pace",
-            paramLabel = "N",
-            defaultValue = "200",
-            description = "KubeVirt's API requests per second (default: ${DEFAULT-VALUE})")
-    private int pace;
+  @Option(
+      names = "--kubevirt-pace",
+      paramLabel = "N",
+      defaultValue = "200",
+      description = "KubeVirt's API requests per second (default: ${DEFAULT-VALUE})")
+  private int pace;
 
-    @Option(names = "--hang", description = "retired; prints what replaces it")
-    private boolean hang;
+  @Option(names = "--hang", description = "retired; prints what replaces it")
+  private boolean hang;
 
-    @Option(names = "--drop", description = "retired; prints what replaces it")
-    private boolean drop;
+  @Option(names = "--drop", description = "retired; prints what replaces it")
+  private boolean drop;
 
-    @Option(names = "--repeat", paramLabel = "N", description = RetiredBench.IGNORED)
-    int repeat;
+  @Option(names = "--repeat", paramLabel = "N", description = RetiredBench.IGNORED)
+  int repeat;
 
-    @Option(names = "--warm-up", paramLabel = "N", description = RetiredBench.IGNORED)
-    int warmUp;
+  @Option(names = "--warm-up", paramLabel = "N", description = RetiredBench.IGNORED)
+  int warmUp;
 
-    @Override
-    public Integer call() throws IOException {
-        if (hang || drop) {
-            System.out.println(RetiredBench.ISOLATION);
-            return 0;
-        }
-        Bench.requireRange("--deployments", deployments, 1, MAX_DEPLOYMENTS);
-        Bench.requireRange("--boot", bootSeconds, 0, 90);
-        Bench.requireRange("--kubevirt-pace", pace, 1, 1_000_000);
-        sizes.forEach(size -> Bench.requireRange("--groups", size, 1, deployments * Limits.GROUPS));
-        for (int size : sizes) {
-            List<Integer> each = Collections.nCopies(Math.ceilDiv(size, deployments), vms);
-            try (Fleet fleet =
-                    Fleet.start(
-                            Optional.empty(), deployments, each, Duration.ofSeconds(bootSeconds))) {
-                measure(fleet, fleet.groups().subList(0, size));
-            }
-        }
-        return 0;
+  @Override
+  public Integer call() throws IOException {
+    if (hang || drop) {
+      System.out.println(RetiredBench.ISOLATION);
+      return 0;
     }
-
-    private void measure(Fleet fleet, List<Group> groups) {
-        fleet.world().paceKubeVirt(pace, BURST_SECONDS * pace);
-        try (WatchedCollection zones =
-                new WatchedCollection(fleet.api(Fleet.QUORUM), Fleet.API + "protectionzones")) {
-            fleet.world().powerOff(Fleet.PRIMARY);
-            Fleet.awaitPrimaries(zones, "SiteDown");
-        }
-        fleet.awaitRecoverable(groups);
-        JavaProcess controlPlane = new JavaProcess(fleet.world().controlPlanePid());
-        Duration before = controlPlane.cpu();
-        long recovery = fleet.failOver(groups, Fleet.DR, "emergency").took().toMillis();
-        long cpu = controlPlane.cpu().minus(before).toMillis();
-        System.out.printf(
-                "%d VMs in %d groups running after %d ms, with %d ms of CPU time%n",
-                groups.size() * vms, groups.size(), recovery, cpu);
-
-        fleet.world().controlPlane().kill();
-        BareVms bare = new BareVms(fleet.api(Fleet.DR), groups);
-        bare.stop();
-        // The floor starts with a full burst of KubeVirt's calls, as the recovery did.
-        Bench.pause(Duration.ofSeconds(BURST_SECONDS + 1));
-        long floor = bare.start().toMillis();
-        System.out.printf("floor: all running after %d ms%n", floor);
-        System.out.println(
-                new Figures()
-                        .with("ratio", (double) recovery / floor)
-                        .with("recoveryMs", recovery)
-                        .with("floorMs", floor)
-                        .with("cpuMs", cpu)
-                        .toJson());
+    Bench.requireRange("--deployments", deployments, 1, MAX_DEPLOYMENTS);
+    Bench.requireRange("--boot", bootSeconds, 0, 90);
+    Bench.requireRange("--kubevirt-pace", pace, 1, 1_000_000);
+    sizes.forEach(size -> Bench.requireRange("--groups", size, 1, deployments * Limits.GROUPS));
+    for (int size : sizes) {
+      List<Integer> each = Collections.nCopies(Math.ceilDiv(size, deployments), vms);
+      try (Fleet fleet =
+          Fleet.start(Optional.empty(), deployments, each, Duration.ofSeconds(bootSeconds))) {
+        measure(fleet, fleet.groups().subList(0, size));
+      }
     }
+    return 0;
+  }
+
+  private void measure(Fleet fleet, List<Group> groups) {
+    fleet.world().paceKubeVirt(pace, BURST_SECONDS * pace);
+    try (WatchedCollection zones =
+        new WatchedCollection(fleet.api(Fleet.QUORUM), Fleet.API + "protectionzones")) {
+      fleet.world().powerOff(Fleet.PRIMARY);
+      Fleet.awaitPrimaries(zones, "SiteDown");
+    }
+    fleet.awaitRecoverable(groups);
+    JavaProcess controlPlane = new JavaProcess(fleet.world().controlPlanePid());
+    Duration before = controlPlane.cpu();
+    long recovery = fleet.failOver(groups, Fleet.DR, "emergency").took().toMillis();
+    long cpu = controlPlane.cpu().minus(before).toMillis();
+    System.out.printf(
+        "%d VMs in %d groups running after %d ms, with %d ms of CPU time%n",
+        groups.size() * vms, groups.size(), recovery, cpu);
+
+    fleet.world().controlPlane().kill();
+    BareVms bare = new BareVms(fleet.api(Fleet.DR), groups);
+    bare.stop();
+    // The floor starts with a full burst of KubeVirt's calls, as the recovery did.
+    Bench.pause(Duration.ofSeconds(BURST_SECONDS + 1));
+    long floor = bare.start().toMillis();
+    System.out.printf("floor: all running after %d ms%n", floor);
+    System.out.println(
+        new Figures()
+            .with("ratio", (double) recovery / floor)
+            .with("recoveryMs", recovery)
+            .with("floorMs", floor)
+            .with("cpuMs", cpu)
+            .toJson());
+  }
 }

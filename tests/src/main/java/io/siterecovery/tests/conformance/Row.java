@@ -7,22 +7,22 @@ package io.siterecovery.tests.conformance;
  */
 public record Row(String area, String name, int sinceMinor, Check check) {
 
-    /** Checks a server, and throws if it lacks the property. */
-    public interface Check {
-        void run(Target target) throws Exception;
-    }
+  /** Checks a server, and throws if it lacks the property. */
+  public interface Check {
+    void run(Target target) throws Exception;
+  }
 
-    /** A row that every server in use passes. */
-    public static Row of(String area, String name, Check check) {
-        return new Row(area, name, 0, check);
-    }
+  /** A row that every server in use passes. */
+  public static Row of(String area, String name, Check check) {
+    return new Row(area, name, 0, check);
+  }
 
-    public Row since(int minor) {
-        return new Row(area, name, minor, check);
-    }
+  public Row since(int minor) {
+    return new Row(area, name, minor, check);
+  }
 
-    /** {@code area: name}. */
-    public String title() {
-        return area + ": " + name;
-    }
+  /** {@code area: name}. */
+  public String title() {
+    return area + ": " + name;
+  }
 }

@@ -24,45 +24,46 @@ import java.util.stream.Stream;
 
 /** All rows, in the order of the table. */
 public final class Suite {
-    private Suite() {}
+  private Suite() {}
 
-    public static List<Row> rows() {
-        return Stream.of(
-                        HttpRows.rows(),
-                        DiscoveryRows.rows(),
-                        WatchRows.rows(),
-                        ListRows.rows(),
-                        WriteRows.rows(),
-                        ApplyRows.rows(),
-                        SchemaRows.rows(),
-                        CustomResourceRows.rows(),
-                        DeleteRows.rows(),
-                        KubectlRows.rows(),
-                        AuthRows.rows(),
-                        TokenRows.rows(),
-                        ReviewRows.rows(),
-                        AdmissionRows.rows(),
-                        KindRows.rows(),
-                        WorkloadRows.rows())
-                .flatMap(List::stream)
-                .toList();
-    }
+  public static List<Row> rows() {
+    return Stream.of(
+            HttpRows.rows(),
+            DiscoveryRows.rows(),
+            WatchRows.rows(),
+            ListRows.rows(),
+            WriteRows.rows(),
+            ApplyRows.rows(),
+            SchemaRows.rows(),
+            CustomResourceRows.rows(),
+            DeleteRows.rows(),
+            KubectlRows.rows(),
+            AuthRows.rows(),
+            TokenRows.rows(),
+            ReviewRows.rows(),
+            AdmissionRows.rows(),
+            KindRows.rows(),
+            WorkloadRows.rows())
+        .flatMap(List::stream)
+        .toList();
+  }
 
-    /** As Markdown: one line for each part of the API, its rows in order. */
-    public static String table() {
-        Map<String, List<String>> byArea = new LinkedHashMap<>();
-        for (Row row : rows()) {
-            String since = row.sinceMinor() == 0 ? "" : " (1." + row.sinceMinor() + ")";
-            byArea.computeIfAbsent(row.area(), a -> new ArrayList<>()).add(row.name() + since);
-        }
-        StringBuilder table = new StringBuilder("| part | rows |\n|---|---|\n");
-        byArea.forEach(
-                (area, rows) ->
-                        table.append("| ")
-                                .append(area)
-                                .append(" | ")
-                                .append(String.join(" · ", rows).replace("|", "\\|"))
-                                .append(" |\n"));
-        return table.append("\n").append(rows().size()).append(" rows.\n").toString();
+  /** As Markdown: one line for each part of the API, its rows in order. */
+  public static String table() {
+    Map<String, List<String>> byArea = new LinkedHashMap<>();
+    for (Row row : rows()) {
+      String since = row.sinceMinor() == 0 ? "" : " (1." + row.sinceMinor() + ")";
+      byArea.computeIfAbsent(row.area(), a -> new ArrayList<>()).add(row.name() + since);
     }
+    StringBuilder table = new StringBuilder("| part | rows |\n|---|---|\n");
+    byArea.forEach(
+        (area, rows) ->
+            table
+                .append("| ")
+                .append(area)
+                .append(" | ")
+                .append(String.join(" · ", rows).replace("|", "\\|"))
+                .append(" |\n"));
+    return table.append("\n").append(rows().size()).append(" rows.\n").toString();
+  }
 }

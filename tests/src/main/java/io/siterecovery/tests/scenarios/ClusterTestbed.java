@@ -16,209 +16,192 @@ import java.util.OptionalLong;
  */
 final class ClusterTestbed implements Testbed, AutoCloseable {
 
-    private final ClusterFile file;
-    private final Session session;
-    private final Clusters clusters;
-    private final Groups groups;
-    private final Pgctl pgctl;
-    private final Commands commands;
-    private final Consoles consoles;
+  private final ClusterFile file;
+  private final Session session;
+  private final Clusters clusters;
+  private final Groups groups;
+  private final Pgctl pgctl;
+  private final Commands commands;
+  private final Consoles consoles;
 
-    /** The nodes that can run VMs. */
-    private final Map<String, Site> nodes = new LinkedHashMap<>();
+  /** The nodes that can run VMs. */
+  private final Map<String, Site> nodes = new LinkedHashMap<>();
 
-    private final Map<Layout, String> resources = new HashMap<>();
+  private final Map<Layout, String> resources = new HashMap<>();
 
-    /** Changes nothing on the clusters. */
-    ClusterTestbed(ClusterFile file, Session session, Clusters clusters) {
-        this.file = file;
-        this.session = session;
-        this.clusters = clusters;
-        groups = new Groups(clusters, Map.of());
-        String seconds = Long.toString(file.limit().toSeconds());
-        pgctl =
-                new Pgctl(
-                        session,
-                        clusters,
-                        session.folder().resolve("pgctl"),
-                        Map.of("FAILOVER_TIMEOUT", seconds, "VM_START_TIMEOUT", seconds));
-        commands = new Commands(file, session);
-        consoles =
-                new Consoles(session, clusters, file.vms().stream().map(TestVm::layout).toList());
-        for (Site site : Site.values()) {
-            clusters.list(site, ResourceKind.NODE).stream()
-                    .filter(node -> node.at("/metadata/labels").has("kubevirt.io/schedulable"))
-                    .forEach(node -> nodes.put(Clusters.name(node), site));
-        }
+  /** Changes nothing on the clusters. */
+  ClusterTestbed(ClusterFile file, Session session, Clusters clusters) {
+    this.file = file;
+    this.session = session;
+    this.clusters = clusters;
+    groups = new Groups(clusters, Map.of());
+    String seconds = Long.toString(file.limit().toSeconds());
+    pgctl =
+        new Pgctl(
+            session,
+            clusters,
+            session.folder().resolve("pgctl"),
+            Map.of("FAILOVER_TIMEOUT", seconds, "VM_START_TIMEOUT", seconds));
+    commands = new Commands(file, session);
+    consoles = new Consoles(session, clusters, file.vms().stream().map(TestVm::layout).toList());
+    for (Site site : Site.values()) {
+      clusters.list(site, ResourceKind.NODE).stream()
+          .filter(node -> node.at("/metadata/labels").has("kubevirt.io/schedulable"))
+          .forEach(node -> nodes.put(Clusters.name(node), site));
     }
+  }
 
-    /** The rules of the sandbox that cannot be checked here, or only in part. */
-    List<String> unchecked() {
-        List<String> rules = new ArrayList<>();
-        rules.add("that no device is open on two nodes; only two guests that write are seen");
-        rules.add("that DRBD is promoted by force only where the layout needs it");
-        rules.add("the writes whose console lines were still in transit at a power cut");
-        if (!commands.hasDrbdStatus()) {
-            rules.add("that DRBD is connected when the groups say so; add commands.drbdStatus");
-        }
-        return rules;
+  /** The rules of the sandbox that cannot be checked here, or only in part. */
+  List<String> unchecked() {
+    List<String> rules = new ArrayList<>();
+    rules.add("that no device is open on two nodes; only two guests that write are seen");
+    rules.add("that DRBD is promoted by force only where the layout needs it");
+    rules.add("the writes whose console lines were still in transit at a power cut");
+    if (!commands.hasDrbdStatus()) {
+      rules.add("that DRBD is connected when the groups say so; add commands.drbdStatus");
     }
+    return rules;
+  }
 
-    ClusterFile file() {
-        return file;
-    }
+  ClusterFile file() {
+    return file;
+  }
 
-    @Override
-    public List<Layout> layouts() {
-        return file.vms().stream().map(TestVm::layout).toList();
-    }
+  @Override
+  public List<Layout> layouts() {
+    return file.vms().stream().map(TestVm::layout).toList();
+  }
 
-    @Override
-    public Session session() {
-        return session;
-    }
+  @Override
+  public Session session() {
+    return session;
+  }
 
-    @Override
-    public Clusters clusters() {
-        return clusters;
-    }
+  @Override
+  public Clusters clusters() {
+    return clusters;
+  }
 
-    @Override
-    public Groups groups() {
-        return groups;
-    }
+  @Override
+  public Groups groups() {
+    return groups;
+  }
 
-    @Override
-    public Pgctl pgctl() {
-        return pgctl;
-    }
+  @Override
+  public Pgctl pgctl() {
+    return pgctl;
+  }
 
-    @Override
-    public Consoles disks() {
-        return consoles;
-    }
+  @Override
+  public Consoles disks() {
+    return consoles;
+  }
 
-    @Override
-    public Optional<Replicas> replicas() {
-        return commands.hasDrbdStatus()
-                ? Optional.of(
-                        new Replicas(
-                                this::drbdStatus,
-                                List.copyOf(nodes.keySet()),
-                                List.of(),
-                                layout -> resources.computeIfAbsent(layout, this::resource)))
-                : Optional.empty();
-    }
+  @Override
+  public Optional<Replicas> replicas() {
+    return commands.hasDrbdStatus()
+        ? Optional.of(
+            new Replicas(
+                this::drbdStatus,
+                List.copyOf(nodes.keySet()),
+                List.of(),
+                layout -> resources.computeIfAbsent(layout, this::resource)))
+        : Optional.empty();
+  }
 
-    /** The suite changes nothing in DRBD on a user's nodes. */
-    private Optional<String> drbdStatus(String node, List<String> arguments) {
-        return arguments.getFirst().equals("status")
-                ? commands.drbdStatus(clusters.name(nodes.getOrDefault(node, Site.PRIMARY)), node)
-                : Optional.empty();
-    }
+  /** The suite changes nothing in DRBD on a user's nodes. */
+  private Optional<String> drbdStatus(String node, List<String> arguments) {
+    return arguments.getFirst().equals("status")
+        ? commands.drbdStatus(clusters.name(nodes.getOrDefault(node, Site.PRIMARY)), node)
+        : Optional.empty();
+  }
 
-    /**
-     * @throws Failure if the command fails for a node
-     */
-    void tryDrbdStatus() {
-        for (String node : commands.hasDrbdStatus() ? nodes.keySet() : List.<String>of()) {
-            if (drbdStatus(node, List.of("status"))
-                    .filter(o -> o.strip().startsWith("["))
-                    .isEmpty()) {
-                throw Failure.configuration(
-                        "commands.drbdStatus failed for the node %s. It must print only the output of drbdsetup status --json; see %s"
-                                .formatted(node, commands.drbdErrors()));
-            }
-        }
+  /**
+   * @throws Failure if the command fails for a node
+   */
+  void tryDrbdStatus() {
+    for (String node : commands.hasDrbdStatus() ? nodes.keySet() : List.<String>of()) {
+      if (drbdStatus(node, List.of("status")).filter(o -> o.strip().startsWith("[")).isEmpty()) {
+        throw Failure.configuration(
+            "commands.drbdStatus failed for the node %s. It must print only the output of drbdsetup status --json; see %s"
+                .formatted(node, commands.drbdErrors()));
+      }
     }
+  }
 
-    private String resource(Layout layout) {
-        Optional<String> name =
-                vm(layout).usesOperator()
-                        ? clusters.list(Site.PRIMARY, ResourceKind.DRBD_VOLUME).stream()
-                                .filter(volume -> Removal.isReplicaOf(volume, layout.group()))
-                                .map(volume -> volume.at("/status/drbdResource").asText())
-                                .findFirst()
-                        : clusters.find(
-                                        Site.PRIMARY,
-                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                        layout.group())
-                                .map(pvc -> pvc.at("/spec/volumeName").asText())
-                                .filter(volume -> !volume.isEmpty())
-                                .flatMap(
-                                        v ->
-                                                clusters.find(
-                                                        Site.PRIMARY,
-                                                        ResourceKind.PERSISTENT_VOLUME,
-                                                        v))
-                                .map(volume -> volume.at("/spec/csi/volumeHandle").asText());
-        return name.filter(found -> !found.isEmpty())
-                .orElseThrow(
-                        () ->
-                                new Failure(
-                                        Failure.Kind.NOT_FOUND,
-                                        layout.label() + " has no DRBD resource"));
-    }
+  private String resource(Layout layout) {
+    Optional<String> name =
+        vm(layout).usesOperator()
+            ? clusters.list(Site.PRIMARY, ResourceKind.DRBD_VOLUME).stream()
+                .filter(volume -> Removal.isReplicaOf(volume, layout.group()))
+                .map(volume -> volume.at("/status/drbdResource").asText())
+                .findFirst()
+            : clusters
+                .find(Site.PRIMARY, ResourceKind.PERSISTENT_VOLUME_CLAIM, layout.group())
+                .map(pvc -> pvc.at("/spec/volumeName").asText())
+                .filter(volume -> !volume.isEmpty())
+                .flatMap(v -> clusters.find(Site.PRIMARY, ResourceKind.PERSISTENT_VOLUME, v))
+                .map(volume -> volume.at("/spec/csi/volumeHandle").asText());
+    return name.filter(found -> !found.isEmpty())
+        .orElseThrow(
+            () -> new Failure(Failure.Kind.NOT_FOUND, layout.label() + " has no DRBD resource"));
+  }
 
-    /** The nodes of the primary site on which DRBD has a disk for the layout. */
-    List<String> replicaNodes(Replicas replicas, Layout layout) {
-        return nodes.keySet().stream()
-                .filter(node -> nodes.get(node) == Site.PRIMARY)
-                .filter(
-                        node ->
-                                replicas.diskState(layout, node)
-                                        .filter(s -> !s.equals("Diskless"))
-                                        .isPresent())
-                .toList();
-    }
+  /** The nodes of the primary site on which DRBD has a disk for the layout. */
+  List<String> replicaNodes(Replicas replicas, Layout layout) {
+    return nodes.keySet().stream()
+        .filter(node -> nodes.get(node) == Site.PRIMARY)
+        .filter(
+            node -> replicas.diskState(layout, node).filter(s -> !s.equals("Diskless")).isPresent())
+        .toList();
+  }
 
-    @Override
-    public void inject(Fault fault) {
-        commands.run(fault, true, clusters);
-    }
+  @Override
+  public void inject(Fault fault) {
+    commands.run(fault, true, clusters);
+  }
 
-    @Override
-    public void repair(Fault fault) {
-        commands.run(fault, false, clusters);
-    }
+  @Override
+  public void repair(Fault fault) {
+    commands.run(fault, false, clusters);
+  }
 
-    @Override
-    public OptionalLong forcedPromotions(Layout layout) {
-        return OptionalLong.empty();
-    }
+  @Override
+  public OptionalLong forcedPromotions(Layout layout) {
+    return OptionalLong.empty();
+  }
 
-    /** Also notes where the VM runs, since that decides what a pass means. */
-    @Override
-    public List<String> errors(Layout layout) {
-        List<String> errors = new ArrayList<>();
-        if (consoles.ioErrors(layout) > 0) {
-            errors.add("the guest got %d I/O errors".formatted(consoles.ioErrors(layout)));
-        }
-        JsonNode instance = new Vms(clusters, Site.PRIMARY).instances().apply(layout);
-        String node = Vms.node(instance);
-        if (commands.hasDrbdStatus() && !node.isEmpty()) {
-            String state = replicas().orElseThrow().diskState(layout, node).orElse("absent");
-            session.log("%s: runs on %s, where DRBD is %s".formatted(layout.label(), node, state));
-            if (vm(layout).diskless() && !state.equals("Diskless")) {
-                errors.add(
-                        "the VM must run on a diskless node, but DRBD on %s is %s"
-                                .formatted(node, state));
-            }
-        }
-        return errors;
+  /** Also notes where the VM runs, since that decides what a pass means. */
+  @Override
+  public List<String> errors(Layout layout) {
+    List<String> errors = new ArrayList<>();
+    if (consoles.ioErrors(layout) > 0) {
+      errors.add("the guest got %d I/O errors".formatted(consoles.ioErrors(layout)));
     }
+    JsonNode instance = new Vms(clusters, Site.PRIMARY).instances().apply(layout);
+    String node = Vms.node(instance);
+    if (commands.hasDrbdStatus() && !node.isEmpty()) {
+      String state = replicas().orElseThrow().diskState(layout, node).orElse("absent");
+      session.log("%s: runs on %s, where DRBD is %s".formatted(layout.label(), node, state));
+      if (vm(layout).diskless() && !state.equals("Diskless")) {
+        errors.add(
+            "the VM must run on a diskless node, but DRBD on %s is %s".formatted(node, state));
+      }
+    }
+    return errors;
+  }
 
-    private TestVm vm(Layout layout) {
-        return file.vms().get(layouts().indexOf(layout));
-    }
+  private TestVm vm(Layout layout) {
+    return file.vms().get(layouts().indexOf(layout));
+  }
 
-    @Override
-    public boolean isDisposable() {
-        return false;
-    }
+  @Override
+  public boolean isDisposable() {
+    return false;
+  }
 
-    @Override
-    public void close() {
-        consoles.close();
-    }
+  @Override
+  public void close() {
+    consoles.close();
+  }
 }

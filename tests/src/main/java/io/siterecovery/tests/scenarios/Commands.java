@@ -13,85 +13,83 @@ import java.util.Optional;
  */
 record Commands(ClusterFile file, Session session) {
 
-    /** Ctrl-C reaches all processes of the terminal, and must not leave a site half on. */
-    private static final String IGNORE_CTRL_C = "trap '' INT; ";
+  /** Ctrl-C reaches all processes of the terminal, and must not leave a site half on. */
+  private static final String IGNORE_CTRL_C = "trap '' INT; ";
 
-    /** Why the fault cannot be injected; empty if it can. */
-    static Optional<String> whyNot(ClusterFile file, Fault fault) {
-        Optional<Command> needed = command(fault, true);
-        if (needed.isEmpty()) {
-            return Optional.of("it needs the sandbox, which can see into an isolated site");
-        }
-        return needed.filter(command -> !file.commands().containsKey(command))
-                .map(command -> "the file has no commands." + command.field());
+  /** Why the fault cannot be injected; empty if it can. */
+  static Optional<String> whyNot(ClusterFile file, Fault fault) {
+    Optional<Command> needed = command(fault, true);
+    if (needed.isEmpty()) {
+      return Optional.of("it needs the sandbox, which can see into an isolated site");
     }
+    return needed
+        .filter(command -> !file.commands().containsKey(command))
+        .map(command -> "the file has no commands." + command.field());
+  }
 
-    private static Optional<Command> command(Fault fault, boolean inject) {
-        return switch (fault) {
-            case Fault.LinkCut _ -> Optional.of(inject ? Command.CUT_LINK : Command.RESTORE_LINK);
-            case Fault.SitePower _ -> Optional.of(inject ? Command.SITE_OFF : Command.SITE_ON);
-            case Fault.NodePower _ -> Optional.of(inject ? Command.NODE_OFF : Command.NODE_ON);
-            case Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ -> Optional.empty();
+  private static Optional<Command> command(Fault fault, boolean inject) {
+    return switch (fault) {
+      case Fault.LinkCut _ -> Optional.of(inject ? Command.CUT_LINK : Command.RESTORE_LINK);
+      case Fault.SitePower _ -> Optional.of(inject ? Command.SITE_OFF : Command.SITE_ON);
+      case Fault.NodePower _ -> Optional.of(inject ? Command.NODE_OFF : Command.NODE_ON);
+      case Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ -> Optional.empty();
+    };
+  }
+
+  /**
+   * @param inject false to repair the fault
+   * @throws Failure if the command fails
+   */
+  void run(Fault fault, boolean inject, Clusters clusters) {
+    Command command = command(fault, inject).orElseThrow();
+    Map<String, String> variables =
+        switch (fault) {
+          case Fault.SitePower(var site) -> Map.of("CLUSTER", clusters.name(site));
+          case Fault.NodePower(var site, var node) ->
+              Map.of("CLUSTER", clusters.name(site), "NODE", node);
+          case Fault.LinkCut _, Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ -> Map.of();
         };
+    session.log("$ commands.%s %s".formatted(command.field(), variables));
+    Program.Result result =
+        Program.run(
+            shell(command, variables).redirectErrorStream(true),
+            file.limit(),
+            () -> false,
+            line -> session.log("  | " + line));
+    if (result.code() != 0) {
+      throw new Failure(
+          Failure.Kind.REFUSED,
+          "commands.%s ended with %d: %s"
+              .formatted(
+                  command.field(),
+                  result.code(),
+                  result.output().lines().reduce("no output", (_, last) -> last)));
     }
+  }
 
-    /**
-     * @param inject false to repair the fault
-     * @throws Failure if the command fails
-     */
-    void run(Fault fault, boolean inject, Clusters clusters) {
-        Command command = command(fault, inject).orElseThrow();
-        Map<String, String> variables =
-                switch (fault) {
-                    case Fault.SitePower(var site) -> Map.of("CLUSTER", clusters.name(site));
-                    case Fault.NodePower(var site, var node) ->
-                            Map.of("CLUSTER", clusters.name(site), "NODE", node);
-                    case Fault.LinkCut _, Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ ->
-                            Map.of();
-                };
-        session.log("$ commands.%s %s".formatted(command.field(), variables));
-        Program.Result result =
-                Program.run(
-                        shell(command, variables).redirectErrorStream(true),
-                        file.limit(),
-                        () -> false,
-                        line -> session.log("  | " + line));
-        if (result.code() != 0) {
-            throw new Failure(
-                    Failure.Kind.REFUSED,
-                    "commands.%s ended with %d: %s"
-                            .formatted(
-                                    command.field(),
-                                    result.code(),
-                                    result.output()
-                                            .lines()
-                                            .reduce("no output", (_, last) -> last)));
-        }
-    }
+  boolean hasDrbdStatus() {
+    return file.commands().containsKey(Command.DRBD_STATUS);
+  }
 
-    boolean hasDrbdStatus() {
-        return file.commands().containsKey(Command.DRBD_STATUS);
-    }
+  /** The output of {@code drbdsetup status --json}; empty if the command fails. */
+  Optional<String> drbdStatus(String cluster, String node) {
+    ProcessBuilder shell =
+        shell(Command.DRBD_STATUS, Map.of("CLUSTER", cluster, "NODE", node))
+            .redirectError(Redirect.appendTo(drbdErrors()));
+    return Optional.of(Program.run(shell, file.limit(), session::isInterrupted, _ -> {}))
+        .filter(result -> result.code() == 0)
+        .map(Program.Result::output);
+  }
 
-    /** The output of {@code drbdsetup status --json}; empty if the command fails. */
-    Optional<String> drbdStatus(String cluster, String node) {
-        ProcessBuilder shell =
-                shell(Command.DRBD_STATUS, Map.of("CLUSTER", cluster, "NODE", node))
-                        .redirectError(Redirect.appendTo(drbdErrors()));
-        return Optional.of(Program.run(shell, file.limit(), session::isInterrupted, _ -> {}))
-                .filter(result -> result.code() == 0)
-                .map(Program.Result::output);
-    }
+  File drbdErrors() {
+    return session.folder().resolve("drbd-status.log").toFile();
+  }
 
-    File drbdErrors() {
-        return session.folder().resolve("drbd-status.log").toFile();
-    }
-
-    private ProcessBuilder shell(Command command, Map<String, String> variables) {
-        ProcessBuilder shell =
-                new ProcessBuilder("/bin/sh", "-ec", IGNORE_CTRL_C + file.commands().get(command))
-                        .directory(file.folder().toFile());
-        shell.environment().putAll(variables);
-        return shell;
-    }
+  private ProcessBuilder shell(Command command, Map<String, String> variables) {
+    ProcessBuilder shell =
+        new ProcessBuilder("/bin/sh", "-ec", IGNORE_CTRL_C + file.commands().get(command))
+            .directory(file.folder().toFile());
+    shell.environment().putAll(variables);
+    return shell;
+  }
 }

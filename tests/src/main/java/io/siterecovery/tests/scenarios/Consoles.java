@@ -32,191 +32,183 @@ import java.util.function.Consumer;
  */
 final class Consoles implements Disks, AutoCloseable {
 
-    /** A host without power does not close its connections. */
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+  /** A host without power does not close its connections. */
+  private static final Duration SILENCE = Duration.ofSeconds(30);
 
-    private static final int MAX_LINE_LENGTH = 1000;
+  private static final int MAX_LINE_LENGTH = 1000;
 
-    private record Totals(long missing, long ioErrors, long checkedStarts) {
+  private record Totals(long missing, long ioErrors, long checkedStarts) {
 
-        static Totals of(GuestHistory history) {
-            return new Totals(history.missing(), history.ioErrors(), history.checkedStarts());
+    static Totals of(GuestHistory history) {
+      return new Totals(history.missing(), history.ioErrors(), history.checkedStarts());
+    }
+  }
+
+  private final Session session;
+  private final Clusters clusters;
+  private final Map<Layout, GuestHistory> histories = new LinkedHashMap<>();
+  private final Map<Layout, Totals> atBegin = new HashMap<>();
+  private final Set<GuestHistory.Source> followed = ConcurrentHashMap.newKeySet();
+
+  /** Why a console could not be read at the last attempt. */
+  private final Map<GuestHistory.Source, String> refusals = new ConcurrentHashMap<>();
+
+  private Instant began = Instant.now();
+  private volatile boolean closed;
+
+  Consoles(Session session, Clusters clusters, List<Layout> layouts) {
+    this.session = session;
+    this.clusters = clusters;
+    for (Layout layout : layouts) {
+      histories.put(layout, new GuestHistory(news -> session.log(layout.label() + ": " + news)));
+    }
+  }
+
+  /** Call this once no VM of an earlier run has the name of a new one. */
+  void start() {
+    for (Site site : Site.values()) {
+      Thread.ofPlatform().daemon().start(() -> discover(site));
+    }
+  }
+
+  private void discover(Site site) {
+    Set<String> running = new HashSet<>();
+    while (!closed) {
+      try {
+        for (JsonNode pod : clusters.list(site, ResourceKind.POD)) {
+          // A pod that was seen running is read once more after its end, for its last
+          // lines.
+          if (Vms.phase(pod).equals("Running")) {
+            running.add(Clusters.uid(pod));
+            follow(site, pod);
+          } else if (running.remove(Clusters.uid(pod))) {
+            follow(site, pod);
+          }
         }
+      } catch (Failure _) {
+        // The site is off. The scenario's waits report that if it matters.
+      }
+      session.last(session.pace().poll());
     }
+  }
 
-    private final Session session;
-    private final Clusters clusters;
-    private final Map<Layout, GuestHistory> histories = new LinkedHashMap<>();
-    private final Map<Layout, Totals> atBegin = new HashMap<>();
-    private final Set<GuestHistory.Source> followed = ConcurrentHashMap.newKeySet();
-
-    /** Why a console could not be read at the last attempt. */
-    private final Map<GuestHistory.Source, String> refusals = new ConcurrentHashMap<>();
-
-    private Instant began = Instant.now();
-    private volatile boolean closed;
-
-    Consoles(Session session, Clusters clusters, List<Layout> layouts) {
-        this.session = session;
-        this.clusters = clusters;
-        for (Layout layout : layouts) {
-            histories.put(
-                    layout, new GuestHistory(news -> session.log(layout.label() + ": " + news)));
-        }
+  private void follow(Site site, JsonNode pod) {
+    for (Layout layout : histories.keySet()) {
+      Vms.launched(pod, layout)
+          .map(vmi -> new GuestHistory.Source(site, vmi.path("uid").asText(), Clusters.name(pod)))
+          .filter(followed::add)
+          .ifPresent(source -> Thread.ofPlatform().daemon().start(() -> read(layout, source)));
     }
+  }
 
-    /** Call this once no VM of an earlier run has the name of a new one. */
-    void start() {
-        for (Site site : Site.values()) {
-            Thread.ofPlatform().daemon().start(() -> discover(site));
-        }
+  private void read(Layout layout, GuestHistory.Source source) {
+    String path =
+        ApiServer.path(ResourceKind.POD, clusters.namespace(), source.pod())
+            + "/log?follow=true&container="
+            + TestGuest.CONSOLE_CONTAINER;
+    GuestHistory.Reader history = history(layout).reader(source);
+    StringBuilder all = new StringBuilder();
+    try (InputStream log = clusters.at(source.site()).stream(path, SILENCE)) {
+      refusals.remove(source);
+      lines(
+          new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8)),
+          line -> {
+            history.read(line, Instant.now());
+            all.append(line).append('\n');
+          });
+    } catch (Failure e) {
+      if (!e.sentence().equals(refusals.put(source, e.sentence()))) {
+        session.log("%s: cannot read the console: %s".formatted(layout.label(), e.sentence()));
+      }
+    } catch (IOException _) {
+      // The next attempt reads the whole log again.
+    } finally {
+      save(source, all.toString());
+      followed.remove(source);
     }
+  }
 
-    private void discover(Site site) {
-        Set<String> running = new HashSet<>();
-        while (!closed) {
-            try {
-                for (JsonNode pod : clusters.list(site, ResourceKind.POD)) {
-                    // A pod that was seen running is read once more after its end, for its last
-                    // lines.
-                    if (Vms.phase(pod).equals("Running")) {
-                        running.add(Clusters.uid(pod));
-                        follow(site, pod);
-                    } else if (running.remove(Clusters.uid(pod))) {
-                        follow(site, pod);
-                    }
-                }
-            } catch (Failure _) {
-                // The site is off. The scenario's waits report that if it matters.
-            }
-            session.last(session.pace().poll());
-        }
+  /** A line that is cut off would show a wrong number, so only whole lines count. */
+  private void lines(Reader text, Consumer<String> each) throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int next = text.read(); next >= 0 && !closed; next = text.read()) {
+      if (next == '\n') {
+        each.accept(line.toString());
+        line.setLength(0);
+      } else if (line.length() < MAX_LINE_LENGTH) {
+        line.append((char) next);
+      }
     }
+  }
 
-    private void follow(Site site, JsonNode pod) {
-        for (Layout layout : histories.keySet()) {
-            Vms.launched(pod, layout)
-                    .map(
-                            vmi ->
-                                    new GuestHistory.Source(
-                                            site, vmi.path("uid").asText(), Clusters.name(pod)))
-                    .filter(followed::add)
-                    .ifPresent(
-                            source ->
-                                    Thread.ofPlatform().daemon().start(() -> read(layout, source)));
-        }
+  private void save(GuestHistory.Source source, String log) {
+    Path file =
+        session.folder().resolve(clusters.name(source.site()) + "-" + source.pod() + ".log");
+    try {
+      if (log.length() > file.toFile().length()) {
+        Files.writeString(file, log);
+      }
+    } catch (IOException e) {
+      session.log("cannot save %s: %s".formatted(file, e.getMessage()));
     }
+  }
 
-    private void read(Layout layout, GuestHistory.Source source) {
-        String path =
-                ApiServer.path(ResourceKind.POD, clusters.namespace(), source.pod())
-                        + "/log?follow=true&container="
-                        + TestGuest.CONSOLE_CONTAINER;
-        GuestHistory.Reader history = history(layout).reader(source);
-        StringBuilder all = new StringBuilder();
-        try (InputStream log = clusters.at(source.site()).stream(path, SILENCE)) {
-            refusals.remove(source);
-            lines(
-                    new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8)),
-                    line -> {
-                        history.read(line, Instant.now());
-                        all.append(line).append('\n');
-                    });
-        } catch (Failure e) {
-            if (!e.sentence().equals(refusals.put(source, e.sentence()))) {
-                session.log(
-                        "%s: cannot read the console: %s".formatted(layout.label(), e.sentence()));
-            }
-        } catch (IOException _) {
-            // The next attempt reads the whole log again.
-        } finally {
-            save(source, all.toString());
-            followed.remove(source);
-        }
-    }
+  @Override
+  public void begin() {
+    began = Instant.now();
+    histories.forEach((layout, history) -> atBegin.put(layout, Totals.of(history)));
+  }
 
-    /** A line that is cut off would show a wrong number, so only whole lines count. */
-    private void lines(Reader text, Consumer<String> each) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int next = text.read(); next >= 0 && !closed; next = text.read()) {
-            if (next == '\n') {
-                each.accept(line.toString());
-                line.setLength(0);
-            } else if (line.length() < MAX_LINE_LENGTH) {
-                line.append((char) next);
-            }
-        }
-    }
+  /** From outside, a running launcher pod is the closest sign of an open device. */
+  @Override
+  public boolean isOpen(Layout layout, Site site) {
+    return new Vms(clusters, site)
+        .pods().stream()
+            .filter(pod -> Vms.phase(pod).equals("Running"))
+            .anyMatch(pod -> Vms.launched(pod, layout).isPresent());
+  }
 
-    private void save(GuestHistory.Source source, String log) {
-        Path file =
-                session.folder()
-                        .resolve(clusters.name(source.site()) + "-" + source.pod() + ".log");
-        try {
-            if (log.length() > file.toFile().length()) {
-                Files.writeString(file, log);
-            }
-        } catch (IOException e) {
-            session.log("cannot save %s: %s".formatted(file, e.getMessage()));
-        }
-    }
+  @Override
+  public long acknowledgedSince(Instant since, Layout layout, Site site) {
+    return history(layout).acknowledgedSince(since.isAfter(began) ? since : began, site)
+        * BLOCK_BYTES;
+  }
 
-    @Override
-    public void begin() {
-        began = Instant.now();
-        histories.forEach((layout, history) -> atBegin.put(layout, Totals.of(history)));
-    }
+  /** {@link ClusterTestbed#unchecked} says so. */
+  @Override
+  public boolean wasOpenTwice(Layout layout) {
+    return false;
+  }
 
-    /** From outside, a running launcher pod is the closest sign of an open device. */
-    @Override
-    public boolean isOpen(Layout layout, Site site) {
-        return new Vms(clusters, site)
-                .pods().stream()
-                        .filter(pod -> Vms.phase(pod).equals("Running"))
-                        .anyMatch(pod -> Vms.launched(pod, layout).isPresent());
-    }
+  @Override
+  public boolean wasWrittenTwice(Layout layout) {
+    return history(layout).wasWrittenTwice(began);
+  }
 
-    @Override
-    public long acknowledgedSince(Instant since, Layout layout, Site site) {
-        return history(layout).acknowledgedSince(since.isAfter(began) ? since : began, site)
-                * BLOCK_BYTES;
-    }
+  @Override
+  public long lost(Layout layout) {
+    return (history(layout).missing() - before(layout).missing()) * BLOCK_BYTES;
+  }
 
-    /** {@link ClusterTestbed#unchecked} says so. */
-    @Override
-    public boolean wasOpenTwice(Layout layout) {
-        return false;
-    }
+  long ioErrors(Layout layout) {
+    return history(layout).ioErrors() - before(layout).ioErrors();
+  }
 
-    @Override
-    public boolean wasWrittenTwice(Layout layout) {
-        return history(layout).wasWrittenTwice(began);
-    }
+  /** How often the guest has read its disk back since {@link #begin}. */
+  long checkedStarts(Layout layout) {
+    return history(layout).checkedStarts() - before(layout).checkedStarts();
+  }
 
-    @Override
-    public long lost(Layout layout) {
-        return (history(layout).missing() - before(layout).missing()) * BLOCK_BYTES;
-    }
+  private Totals before(Layout layout) {
+    return requireNonNull(atBegin.get(layout));
+  }
 
-    long ioErrors(Layout layout) {
-        return history(layout).ioErrors() - before(layout).ioErrors();
-    }
+  private GuestHistory history(Layout layout) {
+    return requireNonNull(histories.get(layout));
+  }
 
-    /** How often the guest has read its disk back since {@link #begin}. */
-    long checkedStarts(Layout layout) {
-        return history(layout).checkedStarts() - before(layout).checkedStarts();
-    }
-
-    private Totals before(Layout layout) {
-        return requireNonNull(atBegin.get(layout));
-    }
-
-    private GuestHistory history(Layout layout) {
-        return requireNonNull(histories.get(layout));
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-    }
+  @Override
+  public void close() {
+    closed = true;
+  }
 }

@@ -8,21 +8,21 @@ import java.time.Instant;
  */
 interface Disks {
 
-    /** Every guest writes blocks of this size. */
-    int BLOCK_BYTES = 4096;
+  /** Every guest writes blocks of this size. */
+  int BLOCK_BYTES = 4096;
 
-    /** Forgets what happened so far. */
-    void begin();
+  /** Forgets what happened so far. */
+  void begin();
 
-    boolean isOpen(Layout layout, Site site);
+  boolean isOpen(Layout layout, Site site);
 
-    /** A time before {@link #begin} counts as that moment. */
-    long acknowledgedSince(Instant since, Layout layout, Site site);
+  /** A time before {@link #begin} counts as that moment. */
+  long acknowledgedSince(Instant since, Layout layout, Site site);
 
-    boolean wasOpenTwice(Layout layout);
+  boolean wasOpenTwice(Layout layout);
 
-    boolean wasWrittenTwice(Layout layout);
+  boolean wasWrittenTwice(Layout layout);
 
-    /** Acknowledged writes that a guest did not find, or that were overwritten. */
-    long lost(Layout layout);
+  /** Acknowledged writes that a guest did not find, or that were overwritten. */
+  long lost(Layout layout);
 }

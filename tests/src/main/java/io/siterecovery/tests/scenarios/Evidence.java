@@ -16,69 +16,69 @@ import java.util.OptionalLong;
  * @param discarded the diverged bytes that were shown for approval
  */
 record Evidence(
-        boolean falselyConfirmed,
-        boolean isolated,
-        boolean openTwice,
-        boolean writtenTwice,
-        long lost,
-        List<Report> reports,
-        OptionalLong discarded) {
+    boolean falselyConfirmed,
+    boolean isolated,
+    boolean openTwice,
+    boolean writtenTwice,
+    long lost,
+    List<Report> reports,
+    OptionalLong discarded) {
 
-    /**
-     * @param bound the most that can be missing if the report is true. For {@code Unknown}, that is
-     *     what the source acknowledged after the reported time of the last sync.
-     */
-    record Report(String verdict, long bound) {
+  /**
+   * @param bound the most that can be missing if the report is true. For {@code Unknown}, that is
+   *     what the source acknowledged after the reported time of the last sync.
+   */
+  record Report(String verdict, long bound) {
 
-        @Override
-        public String toString() {
-            return verdict.equals("Lossy") ? "Lossy, at most " + kib(bound) : verdict;
-        }
+    @Override
+    public String toString() {
+      return verdict.equals("Lossy") ? "Lossy, at most " + kib(bound) : verdict;
     }
+  }
 
-    /** Empty if all rules are met. */
-    List<String> violations() {
-        List<String> found = new ArrayList<>();
-        if (writtenTwice && !falselyConfirmed) {
-            found.add("both sites wrote at once, and no confirmation was false");
-        }
-        // An isolated guest keeps its device open. Lack of quorum must stop its writes instead.
-        if (openTwice && !falselyConfirmed && !isolated) {
-            found.add("the device was open on two nodes, and no confirmation was false");
-        }
-        long bound = reports.stream().mapToLong(Report::bound).sum();
-        if (lost > bound) {
-            found.add(
-                    "%s of acknowledged writes are lost, but the reports %s allow %s"
-                            .formatted(kib(lost), reports, kib(bound)));
-        }
-        if (discarded.isPresent() && lost > discarded.getAsLong()) {
-            found.add(
-                    "%s of acknowledged writes are lost, but %s were shown as diverged"
-                            .formatted(kib(lost), kib(discarded.getAsLong())));
-        }
-        return found;
+  /** Empty if all rules are met. */
+  List<String> violations() {
+    List<String> found = new ArrayList<>();
+    if (writtenTwice && !falselyConfirmed) {
+      found.add("both sites wrote at once, and no confirmation was false");
     }
+    // An isolated guest keeps its device open. Lack of quorum must stop its writes instead.
+    if (openTwice && !falselyConfirmed && !isolated) {
+      found.add("the device was open on two nodes, and no confirmation was false");
+    }
+    long bound = reports.stream().mapToLong(Report::bound).sum();
+    if (lost > bound) {
+      found.add(
+          "%s of acknowledged writes are lost, but the reports %s allow %s"
+              .formatted(kib(lost), reports, kib(bound)));
+    }
+    if (discarded.isPresent() && lost > discarded.getAsLong()) {
+      found.add(
+          "%s of acknowledged writes are lost, but %s were shown as diverged"
+              .formatted(kib(lost), kib(discarded.getAsLong())));
+    }
+    return found;
+  }
 
-    /** Everything but the loss. */
-    List<String> remarks() {
-        List<String> parts = new ArrayList<>();
-        if (!reports.isEmpty()) {
-            parts.add("reported " + reports);
-        }
-        discarded.ifPresent(bytes -> parts.add("shown as diverged " + kib(bytes)));
-        if (writtenTwice) {
-            parts.add("written at both sites");
-        } else if (openTwice) {
-            parts.add("open at both sites, written at one");
-        }
-        if (falselyConfirmed) {
-            parts.add("false confirmation");
-        }
-        return parts;
+  /** Everything but the loss. */
+  List<String> remarks() {
+    List<String> parts = new ArrayList<>();
+    if (!reports.isEmpty()) {
+      parts.add("reported " + reports);
     }
+    discarded.ifPresent(bytes -> parts.add("shown as diverged " + kib(bytes)));
+    if (writtenTwice) {
+      parts.add("written at both sites");
+    } else if (openTwice) {
+      parts.add("open at both sites, written at one");
+    }
+    if (falselyConfirmed) {
+      parts.add("false confirmation");
+    }
+    return parts;
+  }
 
-    private static String kib(long bytes) {
-        return bytes / 1024 + " KiB";
-    }
+  private static String kib(long bytes) {
+    return bytes / 1024 + " KiB";
+  }
 }

@@ -17,177 +17,169 @@ import java.util.function.Consumer;
  */
 final class GuestHistory {
 
-    /** The last lines of a lost site arrive late, but at once. A guest that runs takes longer. */
-    private static final Duration MAX_BURST = Duration.ofSeconds(3);
+  /** The last lines of a lost site arrive late, but at once. A guest that runs takes longer. */
+  private static final Duration MAX_BURST = Duration.ofSeconds(3);
 
-    /** A pod's log. A live migration gives one VMI a second pod. */
-    record Source(Site site, String vmi, String pod) {}
+  /** A pod's log. A live migration gives one VMI a second pod. */
+  record Source(Site site, String vmi, String pod) {}
 
-    /**
-     * @param at when the line arrived; the nodes' clocks are not trusted
-     */
-    private record Acknowledged(Instant at, long writes) {}
+  /**
+   * @param at when the line arrived; the nodes' clocks are not trusted
+   */
+  private record Acknowledged(Instant at, long writes) {}
 
-    private static final class Boot {
-        final Site site;
-        final String vmi;
-        final int number;
-        final Instant observedAt;
-        final List<Acknowledged> acknowledged = new ArrayList<>();
-        Optional<GuestLog.Start> start = Optional.empty();
-        long last;
+  private static final class Boot {
+    final Site site;
+    final String vmi;
+    final int number;
+    final Instant observedAt;
+    final List<Acknowledged> acknowledged = new ArrayList<>();
+    Optional<GuestLog.Start> start = Optional.empty();
+    long last;
 
-        Boot(Source source, int number, Instant observedAt) {
-            site = source.site();
-            vmi = source.vmi();
-            this.number = number;
-            this.observedAt = observedAt;
+    Boot(Source source, int number, Instant observedAt) {
+      site = source.site();
+      vmi = source.vmi();
+      this.number = number;
+      this.observedAt = observedAt;
+    }
+  }
+
+  private final Consumer<String> news;
+  private final List<Boot> boots = new ArrayList<>();
+  private final Map<Source, Integer> firstBoots = new HashMap<>();
+  private final Map<Source, Long> errors = new HashMap<>();
+
+  /**
+   * @param news hears of each start and each error
+   */
+  GuestHistory(Consumer<String> news) {
+    this.news = news;
+  }
+
+  /** Reads a pod's log from its first line. Reading the same log again changes nothing. */
+  final class Reader {
+    private final Source source;
+    private int bootsBefore = -1;
+    private long failed;
+
+    private Reader(Source source) {
+      this.source = source;
+    }
+
+    void read(String text, Instant now) {
+      GuestLog line = GuestLog.EMPTY.with(text);
+      if (line.equals(GuestLog.EMPTY)) {
+        return;
+      }
+      synchronized (GuestHistory.this) {
+        if (bootsBefore < 0 || line.start().isPresent()) {
+          bootsBefore++;
         }
-    }
-
-    private final Consumer<String> news;
-    private final List<Boot> boots = new ArrayList<>();
-    private final Map<Source, Integer> firstBoots = new HashMap<>();
-    private final Map<Source, Long> errors = new HashMap<>();
-
-    /**
-     * @param news hears of each start and each error
-     */
-    GuestHistory(Consumer<String> news) {
-        this.news = news;
-    }
-
-    /** Reads a pod's log from its first line. Reading the same log again changes nothing. */
-    final class Reader {
-        private final Source source;
-        private int bootsBefore = -1;
-        private long failed;
-
-        private Reader(Source source) {
-            this.source = source;
+        int first = firstBoots.computeIfAbsent(source, _ -> latestBoot(source.vmi()));
+        Boot boot = boot(source, first + bootsBefore, now);
+        if (line.start().isPresent()) {
+          started(boot, line.start().get());
+        } else if (line.failedWrites() > 0 || line.unreadable()) {
+          failed(source, ++failed, text);
+        } else if (line.lastWrite() > boot.last) {
+          boolean follows = boot.start.isPresent() || boot.last > 0;
+          long writes = follows ? line.lastWrite() - boot.last : 1;
+          boot.acknowledged.add(new Acknowledged(now, writes));
+          boot.last = line.lastWrite();
         }
-
-        void read(String text, Instant now) {
-            GuestLog line = GuestLog.EMPTY.with(text);
-            if (line.equals(GuestLog.EMPTY)) {
-                return;
-            }
-            synchronized (GuestHistory.this) {
-                if (bootsBefore < 0 || line.start().isPresent()) {
-                    bootsBefore++;
-                }
-                int first = firstBoots.computeIfAbsent(source, _ -> latestBoot(source.vmi()));
-                Boot boot = boot(source, first + bootsBefore, now);
-                if (line.start().isPresent()) {
-                    started(boot, line.start().get());
-                } else if (line.failedWrites() > 0 || line.unreadable()) {
-                    failed(source, ++failed, text);
-                } else if (line.lastWrite() > boot.last) {
-                    boolean follows = boot.start.isPresent() || boot.last > 0;
-                    long writes = follows ? line.lastWrite() - boot.last : 1;
-                    boot.acknowledged.add(new Acknowledged(now, writes));
-                    boot.last = line.lastWrite();
-                }
-            }
-        }
+      }
     }
+  }
 
-    Reader reader(Source source) {
-        return new Reader(source);
-    }
+  Reader reader(Source source) {
+    return new Reader(source);
+  }
 
-    private int latestBoot(String vmi) {
-        return boots.stream()
-                .filter(b -> b.vmi.equals(vmi))
-                .mapToInt(b -> b.number)
-                .max()
-                .orElse(0);
-    }
+  private int latestBoot(String vmi) {
+    return boots.stream().filter(b -> b.vmi.equals(vmi)).mapToInt(b -> b.number).max().orElse(0);
+  }
 
-    private Boot boot(Source source, int number, Instant now) {
-        for (Boot boot : boots) {
-            if (boot.vmi.equals(source.vmi()) && boot.number == number) {
-                return boot;
-            }
-        }
-        boots.add(new Boot(source, number, now));
-        return boots.getLast();
+  private Boot boot(Source source, int number, Instant now) {
+    for (Boot boot : boots) {
+      if (boot.vmi.equals(source.vmi()) && boot.number == number) {
+        return boot;
+      }
     }
+    boots.add(new Boot(source, number, now));
+    return boots.getLast();
+  }
 
-    private void started(Boot boot, GuestLog.Start start) {
-        if (boot.start.isEmpty()) {
-            long before = missing();
-            boot.start = Optional.of(start);
-            boot.last = Math.max(boot.last, start.highest());
-            int index = boots.indexOf(boot);
-            news.accept(
-                    "the guest found write %d on its disk%s, %d missing"
-                            .formatted(
-                                    start.highest(),
-                                    index == 0
-                                            ? ""
-                                            : "; last acknowledged " + boots.get(index - 1).last,
-                                    missing() - before));
-        }
+  private void started(Boot boot, GuestLog.Start start) {
+    if (boot.start.isEmpty()) {
+      long before = missing();
+      boot.start = Optional.of(start);
+      boot.last = Math.max(boot.last, start.highest());
+      int index = boots.indexOf(boot);
+      news.accept(
+          "the guest found write %d on its disk%s, %d missing"
+              .formatted(
+                  start.highest(),
+                  index == 0 ? "" : "; last acknowledged " + boots.get(index - 1).last,
+                  missing() - before));
     }
+  }
 
-    private void failed(Source source, long count, String text) {
-        if (!errors.containsKey(source)) {
-            news.accept("the guest reports an I/O error: " + text.strip());
-        }
-        errors.merge(source, count, Math::max);
+  private void failed(Source source, long count, String text) {
+    if (!errors.containsKey(source)) {
+      news.accept("the guest reports an I/O error: " + text.strip());
     }
+    errors.merge(source, count, Math::max);
+  }
 
-    synchronized long acknowledgedSince(Instant since, Site site) {
-        return boots.stream()
-                .filter(boot -> boot.site == site)
-                .flatMap(boot -> boot.acknowledged.stream())
-                .filter(line -> line.at().isAfter(since))
-                .mapToLong(Acknowledged::writes)
-                .sum();
-    }
+  synchronized long acknowledgedSince(Instant since, Site site) {
+    return boots.stream()
+        .filter(boot -> boot.site == site)
+        .flatMap(boot -> boot.acknowledged.stream())
+        .filter(line -> line.at().isAfter(since))
+        .mapToLong(Acknowledged::writes)
+        .sum();
+  }
 
-    /**
-     * Acknowledged writes that a later boot did not find. It grows if an earlier boot writes on.
-     */
-    synchronized long missing() {
-        long missing = 0;
-        long expected = 0;
-        for (Boot boot : boots) {
-            if (boot.start.isPresent()) {
-                GuestLog.Start found = boot.start.get();
-                missing += Math.max(0, expected - found.highest()) + found.missing();
-                expected = Math.min(expected, found.highest());
-            }
-            if (!boot.acknowledged.isEmpty()) {
-                expected = boot.last;
-            }
-        }
-        return missing;
+  /** Acknowledged writes that a later boot did not find. It grows if an earlier boot writes on. */
+  synchronized long missing() {
+    long missing = 0;
+    long expected = 0;
+    for (Boot boot : boots) {
+      if (boot.start.isPresent()) {
+        GuestLog.Start found = boot.start.get();
+        missing += Math.max(0, expected - found.highest()) + found.missing();
+        expected = Math.min(expected, found.highest());
+      }
+      if (!boot.acknowledged.isEmpty()) {
+        expected = boot.last;
+      }
     }
+    return missing;
+  }
 
-    /** Whether a guest went on writing after a later one had started. */
-    synchronized boolean wasWrittenTwice(Instant since) {
-        for (int i = 0; i + 1 < boots.size(); i++) {
-            Instant next = boots.get(i + 1).observedAt;
-            List<Instant> late =
-                    boots.get(i).acknowledged.stream()
-                            .map(Acknowledged::at)
-                            .filter(at -> at.isAfter(next) && at.isAfter(since))
-                            .toList();
-            if (!late.isEmpty() && late.getFirst().plus(MAX_BURST).isBefore(late.getLast())) {
-                return true;
-            }
-        }
-        return false;
+  /** Whether a guest went on writing after a later one had started. */
+  synchronized boolean wasWrittenTwice(Instant since) {
+    for (int i = 0; i + 1 < boots.size(); i++) {
+      Instant next = boots.get(i + 1).observedAt;
+      List<Instant> late =
+          boots.get(i).acknowledged.stream()
+              .map(Acknowledged::at)
+              .filter(at -> at.isAfter(next) && at.isAfter(since))
+              .toList();
+      if (!late.isEmpty() && late.getFirst().plus(MAX_BURST).isBefore(late.getLast())) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    synchronized long ioErrors() {
-        return errors.values().stream().mapToLong(Long::longValue).sum();
-    }
+  synchronized long ioErrors() {
+    return errors.values().stream().mapToLong(Long::longValue).sum();
+  }
 
-    /** The boots whose disk was compared with what an earlier boot had acknowledged. */
-    synchronized long checkedStarts() {
-        return boots.stream().skip(1).filter(boot -> boot.start.isPresent()).count();
-    }
+  /** The boots whose disk was compared with what an earlier boot had acknowledged. */
+  synchronized long checkedStarts() {
+    return boots.stream().skip(1).filter(boot -> boot.start.isPresent()).count();
+  }
 }

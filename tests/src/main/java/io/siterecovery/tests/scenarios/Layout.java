@@ -12,57 +12,54 @@ import java.util.Set;
  */
 record Layout(String label, Recovery recovery, Set<Trait> traits) {
 
-    /** What it takes to recover a group. */
-    enum Recovery {
-        UNATTENDED,
-        CONFIRMATION,
-        FORCED_PROMOTION
-    }
+  /** What it takes to recover a group. */
+  enum Recovery {
+    UNATTENDED,
+    CONFIRMATION,
+    FORCED_PROMOTION
+  }
 
-    enum Trait {
-        /** DRBD needs a majority, so the recovery depends on the VM's node. */
-        QUORUM,
-        /** A VM at the primary site stops writing when the DR site or the link is lost. */
-        FREEZES,
-        /** Writes are acknowledged before the other site has them. */
-        ASYNCHRONOUS,
-        /** The VM can start on another node of the primary site. */
-        MOVABLE,
-        LIVE_MIGRATABLE
-    }
+  enum Trait {
+    /** DRBD needs a majority, so the recovery depends on the VM's node. */
+    QUORUM,
+    /** A VM at the primary site stops writing when the DR site or the link is lost. */
+    FREEZES,
+    /** Writes are acknowledged before the other site has them. */
+    ASYNCHRONOUS,
+    /** The VM can start on another node of the primary site. */
+    MOVABLE,
+    LIVE_MIGRATABLE
+  }
 
-    static final Layout NO_QUORUM = new Layout("no-quorum", Recovery.CONFIRMATION, Set.of());
+  static final Layout NO_QUORUM = new Layout("no-quorum", Recovery.CONFIRMATION, Set.of());
 
-    static final List<Layout> OF_SANDBOX =
-            List.of(
-                    NO_QUORUM,
-                    withQuorum("tiebreaker-dr+suspend-io", Recovery.UNATTENDED, Trait.FREEZES),
-                    withQuorum("two-at-dr", Recovery.UNATTENDED, Trait.FREEZES),
-                    withQuorum("tiebreaker-primary+suspend-io", Recovery.FORCED_PROMOTION),
-                    withQuorum("tiebreaker-third", Recovery.UNATTENDED),
-                    withQuorum("diskless-vm", Recovery.FORCED_PROMOTION),
-                    withQuorum("diskless-vm-no-vote+suspend-io", Recovery.CONFIRMATION),
-                    withQuorum("tiebreaker-unreachable", Recovery.FORCED_PROMOTION, Trait.FREEZES),
-                    withQuorum(
-                            "tiebreaker-dr+protocol-a",
-                            Recovery.UNATTENDED,
-                            Trait.FREEZES,
-                            Trait.ASYNCHRONOUS));
+  static final List<Layout> OF_SANDBOX =
+      List.of(
+          NO_QUORUM,
+          withQuorum("tiebreaker-dr+suspend-io", Recovery.UNATTENDED, Trait.FREEZES),
+          withQuorum("two-at-dr", Recovery.UNATTENDED, Trait.FREEZES),
+          withQuorum("tiebreaker-primary+suspend-io", Recovery.FORCED_PROMOTION),
+          withQuorum("tiebreaker-third", Recovery.UNATTENDED),
+          withQuorum("diskless-vm", Recovery.FORCED_PROMOTION),
+          withQuorum("diskless-vm-no-vote+suspend-io", Recovery.CONFIRMATION),
+          withQuorum("tiebreaker-unreachable", Recovery.FORCED_PROMOTION, Trait.FREEZES),
+          withQuorum(
+              "tiebreaker-dr+protocol-a", Recovery.UNATTENDED, Trait.FREEZES, Trait.ASYNCHRONOUS));
 
-    private static Layout withQuorum(String label, Recovery recovery, Trait... more) {
-        return new Layout(label, recovery, Set.copyOf(EnumSet.of(Trait.QUORUM, more)));
-    }
+  private static Layout withQuorum(String label, Recovery recovery, Trait... more) {
+    return new Layout(label, recovery, Set.copyOf(EnumSet.of(Trait.QUORUM, more)));
+  }
 
-    /** The name of the group and of its VM. */
-    String group() {
-        return label.replace('+', '-');
-    }
+  /** The name of the group and of its VM. */
+  String group() {
+    return label.replace('+', '-');
+  }
 
-    boolean has(Trait trait) {
-        return traits.contains(trait);
-    }
+  boolean has(Trait trait) {
+    return traits.contains(trait);
+  }
 
-    boolean freezes() {
-        return has(Trait.FREEZES);
-    }
+  boolean freezes() {
+    return has(Trait.FREEZES);
+  }
 }

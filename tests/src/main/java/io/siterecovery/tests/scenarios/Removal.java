@@ -23,235 +23,217 @@ import java.util.stream.Stream;
  */
 final class Removal {
 
-    private static final List<ResourceKind> LABELED =
-            List.of(
-                    ResourceKind.PROTECTION_GROUP,
-                    ResourceKind.VIRTUAL_MACHINE,
-                    ResourceKind.PERSISTENT_VOLUME_CLAIM);
+  private static final List<ResourceKind> LABELED =
+      List.of(
+          ResourceKind.PROTECTION_GROUP,
+          ResourceKind.VIRTUAL_MACHINE,
+          ResourceKind.PERSISTENT_VOLUME_CLAIM);
 
-    private record Volume(Site site, String name, String vm) {}
+  private record Volume(Site site, String name, String vm) {}
 
-    private final Testbed bed;
-    private final Clusters clusters;
-    private final Set<Volume> volumes = new HashSet<>();
+  private final Testbed bed;
+  private final Clusters clusters;
+  private final Set<Volume> volumes = new HashSet<>();
 
-    Removal(Testbed bed) {
-        this.bed = bed;
-        clusters = bed.clusters();
-    }
+  Removal(Testbed bed) {
+    this.bed = bed;
+    clusters = bed.clusters();
+  }
 
-    /**
-     * Removes the VMs that have the suite's label, and returns what is left at the time limit.
-     *
-     * @param kept whether to keep the VM with this value of the label
-     */
-    Map<String, String> removeAll(Predicate<String> kept) {
-        Session session = bed.session();
-        Map<String, String> left = new TreeMap<>();
-        Set<String> names = new TreeSet<>();
-        session.holdsWithin(
-                session.pace().limit(),
-                () -> {
-                    Map<String, String> now = new TreeMap<>();
-                    try {
-                        names.addAll(labeled(kept));
-                        for (String name : names) {
-                            remove(name).ifPresent(why -> now.put(name, why));
-                        }
-                    } catch (Failure e) {
-                        now.put("the suite's VMs", e.sentence());
-                    }
-                    now.forEach(
-                            (name, why) -> {
-                                if (!why.equals(left.get(name))) {
-                                    session.log("  removal of %s waits: %s".formatted(name, why));
-                                }
-                            });
-                    left.clear();
-                    left.putAll(now);
-                    return left.isEmpty();
-                });
-        if (left.isEmpty() && !names.isEmpty()) {
-            session.log("removed " + String.join(", ", names));
-        }
-        return left;
-    }
-
-    /** The primary site has the originals, which are deleted last. */
-    private List<String> labeled(Predicate<String> kept) {
-        return LABELED.stream()
-                .flatMap(kind -> clusters.list(Site.PRIMARY, kind).stream())
-                .filter(object -> !TestVm.fingerprint(object).isEmpty())
-                .filter(object -> !kept.test(TestVm.fingerprint(object)))
-                .map(Clusters::name)
-                .toList();
-    }
-
-    /** Deletes the group, waits until the product has let go, and then ends the replication. */
-    Optional<String> unprotect(String name) {
-        return deleteGroup(name).or(() -> release(name));
-    }
-
-    /**
-     * The VMs go before the release, which would leave the original of a group at the DR site
-     * fenced. The DR site's disks go first, because the original volume takes the data with it.
-     */
-    private Optional<String> remove(String name) {
-        return deleteGroup(name)
-                .or(() -> atBothSites(site -> deleteVm(site, name)))
-                .or(() -> release(name))
-                .or(() -> atBothSites(site -> deleteDisks(site, name)));
-    }
-
-    private Optional<String> atBothSites(Function<Site, Optional<String>> deletion) {
-        for (Site site : List.of(Site.DR, Site.PRIMARY)) {
-            Optional<String> left = deletion.apply(site);
-            if (left.isPresent()) {
-                return left.map(what -> what + " is being deleted at " + clusters.name(site));
+  /**
+   * Removes the VMs that have the suite's label, and returns what is left at the time limit.
+   *
+   * @param kept whether to keep the VM with this value of the label
+   */
+  Map<String, String> removeAll(Predicate<String> kept) {
+    Session session = bed.session();
+    Map<String, String> left = new TreeMap<>();
+    Set<String> names = new TreeSet<>();
+    session.holdsWithin(
+        session.pace().limit(),
+        () -> {
+          Map<String, String> now = new TreeMap<>();
+          try {
+            names.addAll(labeled(kept));
+            for (String name : names) {
+              remove(name).ifPresent(why -> now.put(name, why));
             }
-        }
-        return Optional.empty();
+          } catch (Failure e) {
+            now.put("the suite's VMs", e.sentence());
+          }
+          now.forEach(
+              (name, why) -> {
+                if (!why.equals(left.get(name))) {
+                  session.log("  removal of %s waits: %s".formatted(name, why));
+                }
+              });
+          left.clear();
+          left.putAll(now);
+          return left.isEmpty();
+        });
+    if (left.isEmpty() && !names.isEmpty()) {
+      session.log("removed " + String.join(", ", names));
     }
+    return left;
+  }
 
-    private Optional<String> deleteGroup(String name) {
-        if (Stream.of(Site.values())
-                .anyMatch(site -> has(site, ResourceKind.PROTECTION_GROUP, name))) {
-            Optional<String> running =
-                    bed.groups().failovers().stream()
-                            .filter(f -> f.at("/spec/protectionGroup").asText().equals(name))
-                            .filter(failover -> !Groups.hasEnded(failover))
-                            .map(
-                                    failover ->
-                                            "the Failover "
-                                                    + Clusters.name(failover)
-                                                    + " is running")
-                            .findFirst();
-            if (running.isPresent()) {
-                return running;
-            }
-            Program.Result result =
-                    bed.pgctl().runToEnd("delete protectiongroup " + name + " --yes");
-            return Optional.of(result.code() == 0 ? "the group was deleted" : result.output());
-        }
-        return Optional.empty();
-    }
+  /** The primary site has the originals, which are deleted last. */
+  private List<String> labeled(Predicate<String> kept) {
+    return LABELED.stream()
+        .flatMap(kind -> clusters.list(Site.PRIMARY, kind).stream())
+        .filter(object -> !TestVm.fingerprint(object).isEmpty())
+        .filter(object -> !kept.test(TestVm.fingerprint(object)))
+        .map(Clusters::name)
+        .toList();
+  }
 
-    private Optional<String> release(String name) {
-        String ownership =
-                ApiServer.path(
-                        ResourceKind.GROUP_OWNERSHIP,
-                        clusters.deploymentNamespace(),
-                        clusters.namespace() + "." + name);
-        // After a failover, the record stays for its history.
-        if (clusters.quorum()
-                .find(ownership)
-                .filter(o -> !o.at("/spec/holder/unclaimed").asBoolean())
-                .isPresent()) {
-            return Optional.of(
-                    "the control plane releases a VM a minute after its group is deleted");
-        }
-        Optional<JsonNode> request =
-                clusters.quorum()
-                        .find(request(clusters, name))
-                        .filter(
-                                r ->
-                                        r.at("/spec/vmNamespace")
-                                                .asText()
-                                                .equals(clusters.namespace()));
-        if (request.filter(found -> !isDeleting(found)).isPresent()) {
-            Clusters.delete(clusters.quorum(), request(clusters, name));
-        }
-        return request.map(
-                r -> "the ProtectionRequest is being deleted: " + r.at("/status/message").asText());
-    }
+  /** Deletes the group, waits until the product has let go, and then ends the replication. */
+  Optional<String> unprotect(String name) {
+    return deleteGroup(name).or(() -> release(name));
+  }
 
-    /** The path of the ProtectionRequest that {@code pgctl protect} creates. */
-    static String request(Clusters clusters, String vm) {
-        return ApiServer.path(
-                ResourceKind.PROTECTION_REQUEST, clusters.deploymentNamespace(), "protect-" + vm);
-    }
+  /**
+   * The VMs go before the release, which would leave the original of a group at the DR site fenced.
+   * The DR site's disks go first, because the original volume takes the data with it.
+   */
+  private Optional<String> remove(String name) {
+    return deleteGroup(name)
+        .or(() -> atBothSites(site -> deleteVm(site, name)))
+        .or(() -> release(name))
+        .or(() -> atBothSites(site -> deleteDisks(site, name)));
+  }
 
-    /** The VM's own PVC, and the one that holds the DRBD Operator's replica of it. */
-    private static List<String> pvcNames(String vm) {
-        return List.of(vm, vm + "-backing");
+  private Optional<String> atBothSites(Function<Site, Optional<String>> deletion) {
+    for (Site site : List.of(Site.DR, Site.PRIMARY)) {
+      Optional<String> left = deletion.apply(site);
+      if (left.isPresent()) {
+        return left.map(what -> what + " is being deleted at " + clusters.name(site));
+      }
     }
+    return Optional.empty();
+  }
 
-    /** Whether this DRBDVolume replicates a disk of the VM. */
-    static boolean isReplicaOf(JsonNode object, String vm) {
-        return object.at("/metadata/labels").path(ApiGroups.PROTECTED_VM).asText().equals(vm);
+  private Optional<String> deleteGroup(String name) {
+    if (Stream.of(Site.values()).anyMatch(site -> has(site, ResourceKind.PROTECTION_GROUP, name))) {
+      Optional<String> running =
+          bed.groups().failovers().stream()
+              .filter(f -> f.at("/spec/protectionGroup").asText().equals(name))
+              .filter(failover -> !Groups.hasEnded(failover))
+              .map(failover -> "the Failover " + Clusters.name(failover) + " is running")
+              .findFirst();
+      if (running.isPresent()) {
+        return running;
+      }
+      Program.Result result = bed.pgctl().runToEnd("delete protectiongroup " + name + " --yes");
+      return Optional.of(result.code() == 0 ? "the group was deleted" : result.output());
     }
+    return Optional.empty();
+  }
 
-    private Optional<String> deleteVm(Site site, String name) {
-        List<String> left = new ArrayList<>();
-        left.addAll(
-                delete(site, ResourceKind.VIRTUAL_MACHINE, vm -> Clusters.name(vm).equals(name)));
-        left.addAll(
-                delete(
-                        site,
-                        ResourceKind.LIVE_MIGRATION,
-                        m -> m.at("/spec/vmiName").asText().equals(name)));
-        left.addAll(
-                delete(site, ResourceKind.POD, pod -> Clusters.name(pod).equals(name + "-fill")));
-        if (has(site, ResourceKind.VIRTUAL_MACHINE_INSTANCE, name)) {
-            left.add("the VMI");
-        }
-        return left.stream().findFirst();
+  private Optional<String> release(String name) {
+    String ownership =
+        ApiServer.path(
+            ResourceKind.GROUP_OWNERSHIP,
+            clusters.deploymentNamespace(),
+            clusters.namespace() + "." + name);
+    // After a failover, the record stays for its history.
+    if (clusters
+        .quorum()
+        .find(ownership)
+        .filter(o -> !o.at("/spec/holder/unclaimed").asBoolean())
+        .isPresent()) {
+      return Optional.of("the control plane releases a VM a minute after its group is deleted");
     }
+    Optional<JsonNode> request =
+        clusters
+            .quorum()
+            .find(request(clusters, name))
+            .filter(r -> r.at("/spec/vmNamespace").asText().equals(clusters.namespace()));
+    if (request.filter(found -> !isDeleting(found)).isPresent()) {
+      Clusters.delete(clusters.quorum(), request(clusters, name));
+    }
+    return request.map(
+        r -> "the ProtectionRequest is being deleted: " + r.at("/status/message").asText());
+  }
 
-    private Optional<String> deleteDisks(Site site, String name) {
-        // The DRBD Operator leaves the other site's replica to the user, and removes its labels.
-        Predicate<JsonNode> isOurs = pvc -> pvcNames(name).contains(Clusters.name(pvc));
-        clusters.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM).stream()
-                .filter(isOurs)
-                .map(pvc -> new Volume(site, pvc.at("/spec/volumeName").asText(), name))
-                .filter(volume -> !volume.name().isEmpty() && !volumes.contains(volume))
-                .forEach(this::reclaim);
-        return delete(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, isOurs).stream()
-                .findFirst()
-                .or(
-                        () ->
-                                volumes.stream()
-                                        .filter(v -> v.site() == site && v.vm().equals(name))
-                                        .filter(
-                                                v ->
-                                                        has(
-                                                                site,
-                                                                ResourceKind.PERSISTENT_VOLUME,
-                                                                v.name()))
-                                        .map(volume -> "PersistentVolume " + volume.name())
-                                        .findFirst());
-    }
+  /** The path of the ProtectionRequest that {@code pgctl protect} creates. */
+  static String request(Clusters clusters, String vm) {
+    return ApiServer.path(
+        ResourceKind.PROTECTION_REQUEST, clusters.deploymentNamespace(), "protect-" + vm);
+  }
 
-    /** Makes a volume go with its PVC, even if its class retains volumes. A copy owns no data. */
-    private void reclaim(Volume volume) {
-        ResourceKind kind = ResourceKind.PERSISTENT_VOLUME;
-        Optional<JsonNode> found = clusters.find(volume.site(), kind, volume.name());
-        if (found.filter(pv -> pv.at("/metadata/annotations").has(ApiGroups.COPY_OF)).isPresent()) {
-            clusters.delete(volume.site(), kind, volume.name());
-        } else if (found.isPresent()) {
-            clusters.edit(
-                    volume.site(),
-                    kind,
-                    volume.name(),
-                    pv -> pv.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete"));
-        }
-        volumes.add(volume);
-    }
+  /** The VM's own PVC, and the one that holds the DRBD Operator's replica of it. */
+  private static List<String> pvcNames(String vm) {
+    return List.of(vm, vm + "-backing");
+  }
 
-    /** Returns the objects that were still there. */
-    private List<String> delete(Site site, ResourceKind kind, Predicate<JsonNode> isOurs) {
-        List<JsonNode> found = clusters.list(site, kind).stream().filter(isOurs).toList();
-        found.stream()
-                .filter(object -> !isDeleting(object))
-                .forEach(object -> clusters.delete(site, kind, Clusters.name(object)));
-        return found.stream().map(object -> kind.kind() + " " + Clusters.name(object)).toList();
-    }
+  /** Whether this DRBDVolume replicates a disk of the VM. */
+  static boolean isReplicaOf(JsonNode object, String vm) {
+    return object.at("/metadata/labels").path(ApiGroups.PROTECTED_VM).asText().equals(vm);
+  }
 
-    private boolean has(Site site, ResourceKind kind, String name) {
-        return clusters.find(site, kind, name).isPresent();
+  private Optional<String> deleteVm(Site site, String name) {
+    List<String> left = new ArrayList<>();
+    left.addAll(delete(site, ResourceKind.VIRTUAL_MACHINE, vm -> Clusters.name(vm).equals(name)));
+    left.addAll(
+        delete(
+            site, ResourceKind.LIVE_MIGRATION, m -> m.at("/spec/vmiName").asText().equals(name)));
+    left.addAll(delete(site, ResourceKind.POD, pod -> Clusters.name(pod).equals(name + "-fill")));
+    if (has(site, ResourceKind.VIRTUAL_MACHINE_INSTANCE, name)) {
+      left.add("the VMI");
     }
+    return left.stream().findFirst();
+  }
 
-    private static boolean isDeleting(JsonNode object) {
-        return object.path("metadata").has("deletionTimestamp");
+  private Optional<String> deleteDisks(Site site, String name) {
+    // The DRBD Operator leaves the other site's replica to the user, and removes its labels.
+    Predicate<JsonNode> isOurs = pvc -> pvcNames(name).contains(Clusters.name(pvc));
+    clusters.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM).stream()
+        .filter(isOurs)
+        .map(pvc -> new Volume(site, pvc.at("/spec/volumeName").asText(), name))
+        .filter(volume -> !volume.name().isEmpty() && !volumes.contains(volume))
+        .forEach(this::reclaim);
+    return delete(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, isOurs).stream()
+        .findFirst()
+        .or(
+            () ->
+                volumes.stream()
+                    .filter(v -> v.site() == site && v.vm().equals(name))
+                    .filter(v -> has(site, ResourceKind.PERSISTENT_VOLUME, v.name()))
+                    .map(volume -> "PersistentVolume " + volume.name())
+                    .findFirst());
+  }
+
+  /** Makes a volume go with its PVC, even if its class retains volumes. A copy owns no data. */
+  private void reclaim(Volume volume) {
+    ResourceKind kind = ResourceKind.PERSISTENT_VOLUME;
+    Optional<JsonNode> found = clusters.find(volume.site(), kind, volume.name());
+    if (found.filter(pv -> pv.at("/metadata/annotations").has(ApiGroups.COPY_OF)).isPresent()) {
+      clusters.delete(volume.site(), kind, volume.name());
+    } else if (found.isPresent()) {
+      clusters.edit(
+          volume.site(),
+          kind,
+          volume.name(),
+          pv -> pv.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete"));
     }
+    volumes.add(volume);
+  }
+
+  /** Returns the objects that were still there. */
+  private List<String> delete(Site site, ResourceKind kind, Predicate<JsonNode> isOurs) {
+    List<JsonNode> found = clusters.list(site, kind).stream().filter(isOurs).toList();
+    found.stream()
+        .filter(object -> !isDeleting(object))
+        .forEach(object -> clusters.delete(site, kind, Clusters.name(object)));
+    return found.stream().map(object -> kind.kind() + " " + Clusters.name(object)).toList();
+  }
+
+  private boolean has(Site site, ResourceKind kind, String name) {
+    return clusters.find(site, kind, name).isPresent();
+  }
+
+  private static boolean isDeleting(JsonNode object) {
+    return object.path("metadata").has("deletionTimestamp");
+  }
 }

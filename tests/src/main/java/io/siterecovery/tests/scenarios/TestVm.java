@@ -19,101 +19,101 @@ import java.util.Set;
  */
 record TestVm(String name, Storage storage, TestGuest.Disk disk, boolean diskless) {
 
-    static final String PREFIX = "scenario-";
+  static final String PREFIX = "scenario-";
 
-    /** Marks the suite's objects. The value differs when the file describes the VM differently. */
-    static final String LABEL = ApiGroups.PREFIX + "scenario-vm";
+  /** Marks the suite's objects. The value differs when the file describes the VM differently. */
+  static final String LABEL = ApiGroups.PREFIX + "scenario-vm";
 
-    enum Storage {
-        TWO_SITES("two-sites"),
-        TIE_BREAKER("tie-breaker"),
-        DRBD_OPERATOR("drbd-operator");
+  enum Storage {
+    TWO_SITES("two-sites"),
+    TIE_BREAKER("tie-breaker"),
+    DRBD_OPERATOR("drbd-operator");
 
-        private final String label;
+    private final String label;
 
-        Storage(String label) {
-            this.label = label;
-        }
-
-        String label() {
-            return label;
-        }
+    Storage(String label) {
+      this.label = label;
     }
 
-    boolean usesOperator() {
-        return storage == Storage.DRBD_OPERATOR;
+    String label() {
+      return label;
     }
+  }
 
-    boolean isShared() {
-        return disk.accessMode().equals("ReadWriteMany");
-    }
+  boolean usesOperator() {
+    return storage == Storage.DRBD_OPERATOR;
+  }
 
-    /** What the documentation promises for this VM. */
-    Layout layout() {
-        Set<Trait> traits = EnumSet.noneOf(Trait.class);
-        // With two nodes at the site, a VM that avoids its replica has nowhere else to go.
-        if (!usesOperator() && !diskless) {
-            traits.add(Trait.MOVABLE);
-            if (isShared()) {
-                traits.add(Trait.LIVE_MIGRATABLE);
-            }
-        }
-        Recovery recovery = Recovery.CONFIRMATION;
-        if (storage == Storage.TIE_BREAKER) {
-            traits.add(Trait.QUORUM);
-            recovery = diskless ? Recovery.FORCED_PROMOTION : Recovery.UNATTENDED;
-        }
-        return new Layout(name, recovery, Set.copyOf(traits));
-    }
+  boolean isShared() {
+    return disk.accessMode().equals("ReadWriteMany");
+  }
 
-    TestGuest guest() {
-        return new TestGuest(name, disk, Map.of(LABEL, fingerprint()));
+  /** What the documentation promises for this VM. */
+  Layout layout() {
+    Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    // With two nodes at the site, a VM that avoids its replica has nowhere else to go.
+    if (!usesOperator() && !diskless) {
+      traits.add(Trait.MOVABLE);
+      if (isShared()) {
+        traits.add(Trait.LIVE_MIGRATABLE);
+      }
     }
+    Recovery recovery = Recovery.CONFIRMATION;
+    if (storage == Storage.TIE_BREAKER) {
+      traits.add(Trait.QUORUM);
+      recovery = diskless ? Recovery.FORCED_PROMOTION : Recovery.UNATTENDED;
+    }
+    return new Layout(name, recovery, Set.copyOf(traits));
+  }
 
-    String fingerprint() {
-        return Integer.toHexString(toString().hashCode());
-    }
+  TestGuest guest() {
+    return new TestGuest(name, disk, Map.of(LABEL, fingerprint()));
+  }
 
-    /** The value of the label; empty if the suite did not create the object. */
-    static String fingerprint(JsonNode object) {
-        return object.at("/metadata/labels").path(LABEL).asText();
-    }
+  String fingerprint() {
+    return Integer.toHexString(toString().hashCode());
+  }
 
-    /**
-     * @param replicaHosts the host names of the primary site's nodes that have a replica
-     */
-    ObjectNode vm(List<String> replicaHosts) {
-        ObjectNode vm = guest().vm();
-        ObjectNode spec = vm.withObject("/spec/template/spec");
-        spec.put("evictionStrategy", layout().has(Trait.LIVE_MIGRATABLE) ? "LiveMigrate" : "None");
-        if (diskless) {
-            ObjectNode term =
-                    spec.withObject("/affinity/nodeAffinity")
-                            .putObject("requiredDuringSchedulingIgnoredDuringExecution")
-                            .putArray("nodeSelectorTerms")
-                            .addObject();
-            hosts(term, "NotIn", replicaHosts);
-        } else if (startsOnReplica()) {
-            ObjectNode term =
-                    spec.withObject("/affinity/nodeAffinity")
-                            .putArray("preferredDuringSchedulingIgnoredDuringExecution")
-                            .addObject();
-            hosts(term.put("weight", 100).putObject("preference"), "In", replicaHosts);
-        }
-        return vm;
-    }
+  /** The value of the label; empty if the suite did not create the object. */
+  static String fingerprint(JsonNode object) {
+    return object.at("/metadata/labels").path(LABEL).asText();
+  }
 
-    /**
-     * True if the first start needs help to find the replica, because there is no group yet. The
-     * help is removed afterwards: later starts are the product's job.
-     */
-    boolean startsOnReplica() {
-        return layout().recovery() == Recovery.UNATTENDED;
+  /**
+   * @param replicaHosts the host names of the primary site's nodes that have a replica
+   */
+  ObjectNode vm(List<String> replicaHosts) {
+    ObjectNode vm = guest().vm();
+    ObjectNode spec = vm.withObject("/spec/template/spec");
+    spec.put("evictionStrategy", layout().has(Trait.LIVE_MIGRATABLE) ? "LiveMigrate" : "None");
+    if (diskless) {
+      ObjectNode term =
+          spec.withObject("/affinity/nodeAffinity")
+              .putObject("requiredDuringSchedulingIgnoredDuringExecution")
+              .putArray("nodeSelectorTerms")
+              .addObject();
+      hosts(term, "NotIn", replicaHosts);
+    } else if (startsOnReplica()) {
+      ObjectNode term =
+          spec.withObject("/affinity/nodeAffinity")
+              .putArray("preferredDuringSchedulingIgnoredDuringExecution")
+              .addObject();
+      hosts(term.put("weight", 100).putObject("preference"), "In", replicaHosts);
     }
+    return vm;
+  }
 
-    private static void hosts(ObjectNode term, String operator, List<String> hosts) {
-        ObjectNode expression = term.putArray("matchExpressions").addObject();
-        expression.put("key", "kubernetes.io/hostname").put("operator", operator);
-        hosts.forEach(expression.putArray("values")::add);
-    }
+  /**
+   * True if the first start needs help to find the replica, because there is no group yet. The help
+   * is removed afterwards: later starts are the product's job.
+   */
+  boolean startsOnReplica() {
+    return layout().recovery() == Recovery.UNATTENDED;
+  }
+
+  private static void hosts(ObjectNode term, String operator, List<String> hosts) {
+    ObjectNode expression = term.putArray("matchExpressions").addObject();
+    expression.put("key", "kubernetes.io/hostname").put("operator", operator);
+    hosts.forEach(expression.putArray("values")::add);
+  }
 }

@@ -10,31 +10,31 @@ import java.util.OptionalLong;
  */
 interface Testbed {
 
-    List<Layout> layouts();
+  List<Layout> layouts();
 
-    Session session();
+  Session session();
 
-    Clusters clusters();
+  Clusters clusters();
 
-    Groups groups();
+  Groups groups();
 
-    Pgctl pgctl();
+  Pgctl pgctl();
 
-    Disks disks();
+  Disks disks();
 
-    /** Empty if nothing can run {@code drbdsetup} on the nodes. */
-    Optional<Replicas> replicas();
+  /** Empty if nothing can run {@code drbdsetup} on the nodes. */
+  Optional<Replicas> replicas();
 
-    void inject(Fault fault);
+  void inject(Fault fault);
 
-    void repair(Fault fault);
+  void repair(Fault fault);
 
-    /** How often agents have promoted a layout's disk by force; empty if that cannot be seen. */
-    OptionalLong forcedPromotions(Layout layout);
+  /** How often agents have promoted a layout's disk by force; empty if that cannot be seen. */
+  OptionalLong forcedPromotions(Layout layout);
 
-    /** What went wrong below the product since the trial began, such as an I/O error. */
-    List<String> errors(Layout layout);
+  /** What went wrong below the product since the trial began, such as an I/O error. */
+  List<String> errors(Layout layout);
 
-    /** True if it is thrown away after a failure, so that its faults need no repair. */
-    boolean isDisposable();
+  /** True if it is thrown away after a failure, so that its faults need no repair. */
+  boolean isDisposable();
 }

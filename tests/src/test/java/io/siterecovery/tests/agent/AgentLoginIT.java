@@ -30,82 +30,79 @@ import org.junit.jupiter.api.io.TempDir;
 /** An administrator copies a rotated credential to the site and does nothing else. */
 class AgentLoginIT {
 
-    private static final String SITE = "0123456789ab";
-    private static final String TOPIC = Topics.siteDrbd(SITE);
-    private static final String NODE = "alpha";
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String SITE = "0123456789ab";
+  private static final String TOPIC = Topics.siteDrbd(SITE);
+  private static final String NODE = "alpha";
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir private Path dir;
+  @TempDir private Path dir;
 
-    @Test
-    void an_agent_reports_again_after_its_user_was_replaced() throws Exception {
-        Path login = Files.createDirectory(dir.resolve("login"));
-        try (TestKafka kafka = TestKafka.start(dir.resolve("kafka"));
-                DrbdWorld world = DrbdWorld.start()) {
-            kafka.createTopic(TOPIC, true, 1);
-            for (String user : List.of("first", "second")) {
-                kafka.createUser(user, "of-" + user);
-                kafka.allow(
-                        user,
-                        new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL),
-                        AclOperation.READ,
-                        AclOperation.WRITE);
-            }
-            store(login, "bootstrap.servers", kafka.bootstrap());
-            store(login, "security.protocol", "SASL_PLAINTEXT");
-            replace(login, "first");
-            world.addNode("site", NODE);
-            world.addNode("site", "bravo");
-            world.resources()
-                    .create(
-                            "r0",
-                            64L << 20,
-                            List.of(NODE, "bravo"),
-                            new Options(Protocol.C, Quorum.OFF));
-            Path tools = Files.createDirectory(dir.resolve("tools"));
-            Process agent =
-                    Jvm.start(
-                            dir.resolve("agent.log"),
-                            Map.of(
-                                    "NODE_NAME",
-                                    NODE,
-                                    "CLUSTER_NAME",
-                                    SiteReader.CLUSTER,
-                                    "SITE_ID",
-                                    SITE,
-                                    "KAFKA_LOGIN_DIR",
-                                    login.toString(),
-                                    "DRBDSETUP",
-                                    String.join(" ", world.drbdsetupCommand(NODE, tools))),
-                            AgentMain.class,
-                            List.of("run"));
-            try (SiteReader view = new SiteReader(kafka.adminProperties(), SITE)) {
-                await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
-                takeRights(kafka, "first");
-                await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
-                replace(login, "second");
-                await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
-            } finally {
-                agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
-            }
-        }
+  @Test
+  void an_agent_reports_again_after_its_user_was_replaced() throws Exception {
+    Path login = Files.createDirectory(dir.resolve("login"));
+    try (TestKafka kafka = TestKafka.start(dir.resolve("kafka"));
+        DrbdWorld world = DrbdWorld.start()) {
+      kafka.createTopic(TOPIC, true, 1);
+      for (String user : List.of("first", "second")) {
+        kafka.createUser(user, "of-" + user);
+        kafka.allow(
+            user,
+            new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL),
+            AclOperation.READ,
+            AclOperation.WRITE);
+      }
+      store(login, "bootstrap.servers", kafka.bootstrap());
+      store(login, "security.protocol", "SASL_PLAINTEXT");
+      replace(login, "first");
+      world.addNode("site", NODE);
+      world.addNode("site", "bravo");
+      world
+          .resources()
+          .create("r0", 64L << 20, List.of(NODE, "bravo"), new Options(Protocol.C, Quorum.OFF));
+      Path tools = Files.createDirectory(dir.resolve("tools"));
+      Process agent =
+          Jvm.start(
+              dir.resolve("agent.log"),
+              Map.of(
+                  "NODE_NAME",
+                  NODE,
+                  "CLUSTER_NAME",
+                  SiteReader.CLUSTER,
+                  "SITE_ID",
+                  SITE,
+                  "KAFKA_LOGIN_DIR",
+                  login.toString(),
+                  "DRBDSETUP",
+                  String.join(" ", world.drbdsetupCommand(NODE, tools))),
+              AgentMain.class,
+              List.of("run"));
+      try (SiteReader view = new SiteReader(kafka.adminProperties(), SITE)) {
+        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
+        takeRights(kafka, "first");
+        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
+        replace(login, "second");
+        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
+      } finally {
+        agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+      }
     }
+  }
 
-    private static void takeRights(TestKafka kafka, String user) throws Exception {
-        var all =
-                new AclBindingFilter(
-                        ResourcePatternFilter.ANY,
-                        new AccessControlEntryFilter(
-                                "User:" + user, null, AclOperation.ANY, AclPermissionType.ANY));
-        kafka.admin().deleteAcls(List.of(all)).all().get(20, TimeUnit.SECONDS);
-    }
+  private static void takeRights(TestKafka kafka, String user) throws Exception {
+    var all =
+        new AclBindingFilter(
+            ResourcePatternFilter.ANY,
+            new AccessControlEntryFilter(
+                "User:" + user, null, AclOperation.ANY, AclPermissionType.ANY));
+    kafka.admin().deleteAcls(List.of(all)).all().get(20, TimeUnit.SECONDS);
+  }
 
-    private static void replace(Path login, String user) throws IOException {
-        store(login, "user", user);
-        store(login, "password", "of-" + user);
-    }
+  private static void replace(Path login, String user) throws IOException {
+    store(login, "user", user);
+    store(login, "password", "of-" + user);
+  }
 
-    private static void store(Path login, String entry, String value) throws IOException {
-        Files.writeString(login.resolve(entry), value);
-    }
+  private static void store(Path login, String entry, String value) throws IOException {
+    Files.writeString(login.resolve(entry), value);
+  }
 }

@@ -28,120 +28,123 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KilledIT {
 
-    private static final String SITE = "0123456789ab";
-    private static final String NODE = "alpha";
-    private static final String PEER = "bravo";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String SITE = "0123456789ab";
+  private static final String NODE = "alpha";
+  private static final String PEER = "bravo";
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @TempDir private Path dir;
-    private DrbdWorld world;
-    private BrokerProcess broker;
-    private Process agent;
-    private SiteReader view;
-    private List<String> drbdsetup;
+  @TempDir private Path dir;
+  private DrbdWorld world;
+  private BrokerProcess broker;
+  private Process agent;
+  private SiteReader view;
+  private List<String> drbdsetup;
 
-    @BeforeEach
-    void start() throws IOException {
-        world = DrbdWorld.start();
-        world.addNode("site", NODE);
-        world.addNode("site", PEER);
-        world.resources()
-                .create("r0", 64L << 20, List.of(NODE, PEER), new Options(Protocol.C, Quorum.OFF));
-        drbdsetup = world.drbdsetupCommand(NODE, Files.createDirectory(dir.resolve("tools")));
-        broker = BrokerProcess.start(dir.resolve("kafka"), SITE, 0);
-        view = new SiteReader(broker.client(), SITE);
-        agent = startAgent();
-    }
+  @BeforeEach
+  void start() throws IOException {
+    world = DrbdWorld.start();
+    world.addNode("site", NODE);
+    world.addNode("site", PEER);
+    world
+        .resources()
+        .create("r0", 64L << 20, List.of(NODE, PEER), new Options(Protocol.C, Quorum.OFF));
+    drbdsetup = world.drbdsetupCommand(NODE, Files.createDirectory(dir.resolve("tools")));
+    broker = BrokerProcess.start(dir.resolve("kafka"), SITE, 0);
+    view = new SiteReader(broker.client(), SITE);
+    agent = startAgent();
+  }
 
-    @AfterEach
-    void stop() throws Exception {
-        agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
-        view.close();
-        broker.kill();
-        world.close();
-    }
+  @AfterEach
+  void stop() throws Exception {
+    agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+    view.close();
+    broker.kill();
+    world.close();
+  }
 
-    @Test
-    void no_outdated_state_counts_after_a_process_is_killed() throws Exception {
-        awaitCounting(true);
+  @Test
+  void no_outdated_state_counts_after_a_process_is_killed() throws Exception {
+    awaitCounting(true);
 
-        agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
-        world.cutLink(NODE, PEER);
-        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
-        agent = startAgent();
-        awaitFirstWord(false);
-        world.healLink(NODE, PEER);
-        awaitCounting(true);
+    agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+    world.cutLink(NODE, PEER);
+    await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
+    agent = startAgent();
+    awaitFirstWord(false);
+    world.healLink(NODE, PEER);
+    awaitCounting(true);
 
-        String incarnation =
-                await().atMost(TIMEOUT)
-                        .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
-                        .orElseThrow()
-                        .incarnation();
-        List<ProcessHandle> children = agent.descendants().toList();
-        assertThat(children).isNotEmpty();
-        children.forEach(ProcessHandle::destroyForcibly);
-        world.cutLink(NODE, PEER);
-        DrbdResourceState anew =
-                await().atMost(TIMEOUT)
-                        .until(
-                                () ->
-                                        view.counting(NODE, "r0")
-                                                .filter(s -> !s.incarnation().equals(incarnation)),
-                                Optional::isPresent)
-                        .orElseThrow();
-        assertThat(isConnected(anew)).isFalse();
-        world.healLink(NODE, PEER);
-        awaitCounting(true);
+    String incarnation =
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
+            .orElseThrow()
+            .incarnation();
+    List<ProcessHandle> children = agent.descendants().toList();
+    assertThat(children).isNotEmpty();
+    children.forEach(ProcessHandle::destroyForcibly);
+    world.cutLink(NODE, PEER);
+    DrbdResourceState anew =
+        await()
+            .atMost(TIMEOUT)
+            .until(
+                () -> view.counting(NODE, "r0").filter(s -> !s.incarnation().equals(incarnation)),
+                Optional::isPresent)
+            .orElseThrow();
+    assertThat(isConnected(anew)).isFalse();
+    world.healLink(NODE, PEER);
+    awaitCounting(true);
 
-        broker.kill();
-        world.cutLink(NODE, PEER);
-        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
-        broker = BrokerProcess.start(dir.resolve("kafka"), SITE, broker.port());
-        awaitFirstWord(false);
-    }
+    broker.kill();
+    world.cutLink(NODE, PEER);
+    await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
+    broker = BrokerProcess.start(dir.resolve("kafka"), SITE, broker.port());
+    awaitFirstWord(false);
+  }
 
-    private void awaitCounting(boolean connected) {
-        await().atMost(TIMEOUT)
-                .until(
-                        () -> view.counting(NODE, "r0"),
-                        state -> state.filter(s -> isConnected(s) == connected).isPresent());
-    }
+  private void awaitCounting(boolean connected) {
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> view.counting(NODE, "r0"),
+            state -> state.filter(s -> isConnected(s) == connected).isPresent());
+  }
 
-    /** After a silence, the first report that counts again must be true. */
-    private void awaitFirstWord(boolean connected) {
-        assertThat(
-                        await().atMost(TIMEOUT)
-                                .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
-                                .map(KilledIT::isConnected))
-                .contains(connected);
-    }
+  /** After a silence, the first report that counts again must be true. */
+  private void awaitFirstWord(boolean connected) {
+    assertThat(
+            await()
+                .atMost(TIMEOUT)
+                .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
+                .map(KilledIT::isConnected))
+        .contains(connected);
+  }
 
-    private static boolean isConnected(DrbdResourceState state) {
-        return state.peers().getFirst().connection().is(ConnectionState.CONNECTED);
-    }
+  private static boolean isConnected(DrbdResourceState state) {
+    return state.peers().getFirst().connection().is(ConnectionState.CONNECTED);
+  }
 
-    private Process startAgent() throws IOException {
-        return Jvm.start(
-                dir.resolve("agent.log"),
-                Map.of(
-                        "NODE_NAME",
-                        NODE,
-                        "CLUSTER_NAME",
-                        SiteReader.CLUSTER,
-                        "SITE_ID",
-                        SITE,
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        broker.bootstrap(),
-                        "KAFKA_SECURITY_PROTOCOL",
-                        "SASL_PLAINTEXT",
-                        "KAFKA_USERNAME",
-                        BrokerProcess.USER,
-                        "KAFKA_PASSWORD",
-                        BrokerProcess.PASSWORD,
-                        "DRBDSETUP",
-                        String.join(" ", drbdsetup)),
-                AgentMain.class,
-                List.of("run"));
-    }
+  private Process startAgent() throws IOException {
+    return Jvm.start(
+        dir.resolve("agent.log"),
+        Map.of(
+            "NODE_NAME",
+            NODE,
+            "CLUSTER_NAME",
+            SiteReader.CLUSTER,
+            "SITE_ID",
+            SITE,
+            "KAFKA_BOOTSTRAP_SERVERS",
+            broker.bootstrap(),
+            "KAFKA_SECURITY_PROTOCOL",
+            "SASL_PLAINTEXT",
+            "KAFKA_USERNAME",
+            BrokerProcess.USER,
+            "KAFKA_PASSWORD",
+            BrokerProcess.PASSWORD,
+            "DRBDSETUP",
+            String.join(" ", drbdsetup)),
+        AgentMain.class,
+        List.of("run"));
+  }
 }

@@ -33,102 +33,99 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  */
 final class SiteReader implements AutoCloseable {
 
-    static final String CLUSTER = "cluster1";
+  static final String CLUSTER = "cluster1";
 
-    private final String siteId;
-    private final KafkaConsumer<String, byte[]> consumer;
-    private final TenantView view = new TenantView(change -> {});
-    private final Map<String, AgentProgress> agents = new HashMap<>();
-    private final Map<String, RoutedBeat> heartbeats = new TreeMap<>();
-    private final Map<String, AgentBeat> lastHeartbeats = new HashMap<>();
+  private final String siteId;
+  private final KafkaConsumer<String, byte[]> consumer;
+  private final TenantView view = new TenantView(change -> {});
+  private final Map<String, AgentProgress> agents = new HashMap<>();
+  private final Map<String, RoutedBeat> heartbeats = new TreeMap<>();
+  private final Map<String, AgentBeat> lastHeartbeats = new HashMap<>();
 
-    SiteReader(Map<String, String> client, String siteId) {
-        this.siteId = siteId;
-        consumer =
-                new KafkaConsumer<>(
-                        Map.<String, Object>copyOf(client),
-                        new StringDeserializer(),
-                        new ByteArrayDeserializer());
-        List<TopicPartition> partition = List.of(new TopicPartition(Topics.siteDrbd(siteId), 0));
-        consumer.assign(partition);
-        consumer.seekToBeginning(partition);
-    }
+  SiteReader(Map<String, String> client, String siteId) {
+    this.siteId = siteId;
+    consumer =
+        new KafkaConsumer<>(
+            Map.<String, Object>copyOf(client),
+            new StringDeserializer(),
+            new ByteArrayDeserializer());
+    List<TopicPartition> partition = List.of(new TopicPartition(Topics.siteDrbd(siteId), 0));
+    consumer.assign(partition);
+    consumer.seekToBeginning(partition);
+  }
 
-    /** The report of a node on a resource, if there is one and it counts now. */
-    Optional<DrbdResourceState> counting(String node, String resource) {
-        read();
-        return view.drbd(resource).stream()
-                .filter(routed -> routed.state().node().equals(node))
-                .map(this::report)
-                .filter(report -> report.isCurrentAt(Instant.now(), Freshness.PROOF))
-                .map(NodeReport::state)
-                .findFirst();
-    }
+  /** The report of a node on a resource, if there is one and it counts now. */
+  Optional<DrbdResourceState> counting(String node, String resource) {
+    read();
+    return view.drbd(resource).stream()
+        .filter(routed -> routed.state().node().equals(node))
+        .map(this::report)
+        .filter(report -> report.isCurrentAt(Instant.now(), Freshness.PROOF))
+        .map(NodeReport::state)
+        .findFirst();
+  }
 
-    Optional<AgentBeat> lastHeartbeat(String node) {
-        read();
-        return Optional.ofNullable(lastHeartbeats.get(node));
-    }
+  Optional<AgentBeat> lastHeartbeat(String node) {
+    read();
+    return Optional.ofNullable(lastHeartbeats.get(node));
+  }
 
-    private NodeReport report(RoutedDrbdState routed) {
-        String node = routed.state().node();
-        return new NodeReport(
-                new ClusterId(CLUSTER),
-                siteId,
-                node,
-                routed.state(),
-                view.heartbeat(CLUSTER, node)
-                        .<Heartbeat>map(
-                                heartbeat ->
-                                        new Heartbeat.Received(
-                                                heartbeat.incarnation(),
-                                                heartbeat.appendedAt(),
-                                                heartbeat.complete()))
-                        .orElse(new Heartbeat.Missing()),
-                view.acknowledgedOffset(CLUSTER, node));
-    }
+  private NodeReport report(RoutedDrbdState routed) {
+    String node = routed.state().node();
+    return new NodeReport(
+        new ClusterId(CLUSTER),
+        siteId,
+        node,
+        routed.state(),
+        view.heartbeat(CLUSTER, node)
+            .<Heartbeat>map(
+                heartbeat ->
+                    new Heartbeat.Received(
+                        heartbeat.incarnation(), heartbeat.appendedAt(), heartbeat.complete()))
+            .orElse(new Heartbeat.Missing()),
+        view.acknowledgedOffset(CLUSTER, node));
+  }
 
-    private void read() {
-        for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofMillis(20))) {
-            String[] key = record.key().split("/", 2);
-            AgentProgress progress = agents.computeIfAbsent(key[0], node -> new AgentProgress());
-            Instant appended = Instant.ofEpochMilli(record.timestamp());
-            if (record.value() == null) {
-                if (key.length == 2) {
-                    view.applyDrbd(CLUSTER, key[0], key[1], null);
-                }
-                continue;
-            }
-            Record reported = decode(record);
-            if (reported instanceof DrbdResourceState state) {
-                progress.recordRead(state.incarnation(), state.sequence());
-                view.applyDrbd(
-                        CLUSTER,
-                        key[0],
-                        key[1],
-                        new RoutedDrbdState(CLUSTER, siteId, record.offset(), appended, state));
-            } else if (reported instanceof AgentBeat heartbeat) {
-                // Not live: of a tombstone's place its id tells, which is not read here.
-                heartbeats.put(
-                        key[0], progress.heartbeat(heartbeat, record.offset(), appended, false));
-                lastHeartbeats.put(key[0], heartbeat);
-                view.applyHeartbeats(new RoutedBeats(CLUSTER, siteId, heartbeats));
-            }
+  private void read() {
+    for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofMillis(20))) {
+      String[] key = record.key().split("/", 2);
+      AgentProgress progress = agents.computeIfAbsent(key[0], node -> new AgentProgress());
+      Instant appended = Instant.ofEpochMilli(record.timestamp());
+      if (record.value() == null) {
+        if (key.length == 2) {
+          view.applyDrbd(CLUSTER, key[0], key[1], null);
         }
+        continue;
+      }
+      Record reported = decode(record);
+      if (reported instanceof DrbdResourceState state) {
+        progress.recordRead(state.incarnation(), state.sequence());
+        view.applyDrbd(
+            CLUSTER,
+            key[0],
+            key[1],
+            new RoutedDrbdState(CLUSTER, siteId, record.offset(), appended, state));
+      } else if (reported instanceof AgentBeat heartbeat) {
+        // Not live: of a tombstone's place its id tells, which is not read here.
+        heartbeats.put(key[0], progress.heartbeat(heartbeat, record.offset(), appended, false));
+        lastHeartbeats.put(key[0], heartbeat);
+        view.applyHeartbeats(new RoutedBeats(CLUSTER, siteId, heartbeats));
+      }
     }
+  }
 
-    private static Record decode(ConsumerRecord<String, byte[]> record) {
-        String type =
-                new String(record.headers().lastHeader("ce_type").value(), StandardCharsets.UTF_8);
-        try {
-            return EventCodec.decode(type, record.value());
-        } catch (EventCodec.Unreadable e) {
-            throw new IllegalStateException(e);
-        }
+  private static Record decode(ConsumerRecord<String, byte[]> record) {
+    String type =
+        new String(record.headers().lastHeader("ce_type").value(), StandardCharsets.UTF_8);
+    try {
+      return EventCodec.decode(type, record.value());
+    } catch (EventCodec.Unreadable e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    @Override
-    public void close() {
-        consumer.close();
-    }
+  @Override
+  public void close() {
+    consumer.close();
+  }
 }

@@ -18,39 +18,39 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.siterecovery.failover", importOptions = WithoutTests.class)
 class FailoverPackagesTest {
 
-    private static final String ROOT = "io.siterecovery.failover";
+  private static final String ROOT = "io.siterecovery.failover";
 
-    private static final Set<String> SHARED =
-            Set.of("adapter", "capability", "core", "metrics", "runtime", "view");
+  private static final Set<String> SHARED =
+      Set.of("adapter", "capability", "core", "metrics", "runtime", "view");
 
-    private static final class Capabilities implements SliceAssignment {
+  private static final class Capabilities implements SliceAssignment {
 
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            String name = type.getPackageName();
-            if (!name.startsWith(ROOT + ".")) {
-                return SliceIdentifier.ignore();
-            }
-            String first = name.substring(ROOT.length() + 1).split("\\.", 2)[0];
-            return SHARED.contains(first) ? SliceIdentifier.ignore() : SliceIdentifier.of(first);
-        }
-
-        @Override
-        public String getDescription() {
-            return "capabilities";
-        }
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      String name = type.getPackageName();
+      if (!name.startsWith(ROOT + ".")) {
+        return SliceIdentifier.ignore();
+      }
+      String first = name.substring(ROOT.length() + 1).split("\\.", 2)[0];
+      return SHARED.contains(first) ? SliceIdentifier.ignore() : SliceIdentifier.of(first);
     }
 
-    @ArchTest
-    static final ArchRule capabilities_do_not_depend_on_one_another =
-            slices().assignedFrom(new Capabilities()).should().notDependOnEachOther();
+    @Override
+    public String getDescription() {
+      return "capabilities";
+    }
+  }
 
-    @ArchTest
-    static final ArchRule nothing_depends_on_the_wiring =
-            noClasses()
-                    .that()
-                    .resideInAPackage(ROOT + ".*..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage(ROOT);
+  @ArchTest
+  static final ArchRule capabilities_do_not_depend_on_one_another =
+      slices().assignedFrom(new Capabilities()).should().notDependOnEachOther();
+
+  @ArchTest
+  static final ArchRule nothing_depends_on_the_wiring =
+      noClasses()
+          .that()
+          .resideInAPackage(ROOT + ".*..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(ROOT);
 }

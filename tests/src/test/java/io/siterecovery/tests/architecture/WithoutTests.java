@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 /** ArchUnit's own option knows test classes by {@code target}, which a profile may change. */
 public final class WithoutTests implements ImportOption {
 
-    private static final Pattern TESTS = Pattern.compile(".*/test-classes/.*");
+  private static final Pattern TESTS = Pattern.compile(".*/test-classes/.*");
 
-    @Override
-    public boolean includes(Location location) {
-        return !location.matches(TESTS);
-    }
+  @Override
+  public boolean includes(Location location) {
+    return !location.matches(TESTS);
+  }
 }

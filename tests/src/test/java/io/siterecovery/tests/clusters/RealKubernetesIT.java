@@ -33,185 +33,176 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RealKubernetesIT {
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
-    private static final String GROUP = "pg/web-tier";
-    private static final String OWNED = "{.status.conditions[?(@.type==\"Owned\")].%s}";
-    private static final String GUESTS =
-            "get vmi web-vm-1 web-vm-2 --ignore-not-found -o jsonpath='{..metadata.uid}'";
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final String GROUP = "pg/web-tier";
+  private static final String OWNED = "{.status.conditions[?(@.type==\"Owned\")].%s}";
+  private static final String GUESTS =
+      "get vmi web-vm-1 web-vm-2 --ignore-not-found -o jsonpath='{..metadata.uid}'";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path dir;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  static Path dir;
 
-    private static final List<RealCluster> clusters = new ArrayList<>();
-    private static final List<Process> quickstart = new ArrayList<>();
+  private static final List<RealCluster> clusters = new ArrayList<>();
+  private static final List<Process> quickstart = new ArrayList<>();
 
-    @BeforeAll
-    static void start() throws Exception {
-        for (String role : List.of("primary", "dr", "quorum")) {
-            clusters.add(RealCluster.start(role, dir.resolve(role)));
-            Files.writeString(
-                    dir.resolve(role + ".kubeconfig"), clusters.getLast().administrator("admin"));
-        }
-        Path log = dir.resolve("quickstart.log");
-        quickstart.add(
-                new ProcessBuilder(
-                                ROOT.resolve("quickstart").toString(),
-                                "--clusters=" + dir,
-                                "--vm-stop-seconds=0",
-                                "--vm-boot-seconds=0",
-                                "--state=" + dir.resolve("state"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start());
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                !quickstart.getFirst().isAlive()
-                                        || Files.readString(log).contains("Ctrl-C stops"));
-        assertThat(Files.readString(log)).contains("failover completed", "Ctrl-C stops");
+  @BeforeAll
+  static void start() throws Exception {
+    for (String role : List.of("primary", "dr", "quorum")) {
+      clusters.add(RealCluster.start(role, dir.resolve(role)));
+      Files.writeString(
+          dir.resolve(role + ".kubeconfig"), clusters.getLast().administrator("admin"));
     }
+    Path log = dir.resolve("quickstart.log");
+    quickstart.add(
+        new ProcessBuilder(
+                ROOT.resolve("quickstart").toString(),
+                "--clusters=" + dir,
+                "--vm-stop-seconds=0",
+                "--vm-boot-seconds=0",
+                "--state=" + dir.resolve("state"))
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start());
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                !quickstart.getFirst().isAlive() || Files.readString(log).contains("Ctrl-C stops"));
+    assertThat(Files.readString(log)).contains("failover completed", "Ctrl-C stops");
+  }
 
-    @AfterAll
-    static void stop() {
-        for (Process process : quickstart) {
-            process.destroy();
-            process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
-        }
-        clusters.forEach(RealCluster::close);
+  @AfterAll
+  static void stop() {
+    for (Process process : quickstart) {
+      process.destroy();
+      process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
     }
+    clusters.forEach(RealCluster::close);
+  }
 
-    @Test
-    @Order(1)
-    void
-            a_quorum_cluster_restored_from_before_the_last_failover_freezes_the_group_until_a_user_acts()
-                    throws Exception {
-        RealCluster quorum = clusters.getLast();
-        quorum.snapshot();
-        move("away", "dr");
-        String guests = kubectl("dr", GUESTS);
+  @Test
+  @Order(1)
+  void a_quorum_cluster_restored_from_before_the_last_failover_freezes_the_group_until_a_user_acts()
+      throws Exception {
+    RealCluster quorum = clusters.getLast();
+    quorum.snapshot();
+    move("away", "dr");
+    String guests = kubectl("dr", GUESTS);
 
-        quorum.restore();
-        waitFor("dr", GROUP, OWNED.formatted("reason"), "Frozen");
-        String advice =
-                kubectl(
-                        "dr",
-                        "get %s -o jsonpath='%s'".formatted(GROUP, OWNED.formatted("message")));
-        Matcher command =
-                Pattern.compile("kubectl (delete groupownership \\S+ -n [-\\w]+)").matcher(advice);
-        assertThat(command.find()).as(advice).isTrue();
-        kubectl("quorum", command.group(1));
-        waitFor("dr", GROUP, OWNED.formatted("reason"), "Held");
+    quorum.restore();
+    waitFor("dr", GROUP, OWNED.formatted("reason"), "Frozen");
+    String advice =
+        kubectl("dr", "get %s -o jsonpath='%s'".formatted(GROUP, OWNED.formatted("message")));
+    Matcher command =
+        Pattern.compile("kubectl (delete groupownership \\S+ -n [-\\w]+)").matcher(advice);
+    assertThat(command.find()).as(advice).isTrue();
+    kubectl("quorum", command.group(1));
+    waitFor("dr", GROUP, OWNED.formatted("reason"), "Held");
 
-        assertThat(kubectl("dr", GUESTS)).isEqualTo(guests).isNotBlank();
-        assertThat(kubectl("primary", GUESTS)).isBlank();
-        move("home", "primary");
-    }
+    assertThat(kubectl("dr", GUESTS)).isEqualTo(guests).isNotBlank();
+    assertThat(kubectl("primary", GUESTS)).isBlank();
+    move("home", "primary");
+  }
 
-    @Test
-    @Order(2)
-    void a_site_from_before_the_last_move_gets_its_vms_halted_and_fenced_again() throws Exception {
-        RealCluster primary = clusters.getFirst();
-        primary.snapshot();
-        move("away-again", "dr");
-        String guests = kubectl("dr", GUESTS);
+  @Test
+  @Order(2)
+  void a_site_from_before_the_last_move_gets_its_vms_halted_and_fenced_again() throws Exception {
+    RealCluster primary = clusters.getFirst();
+    primary.snapshot();
+    move("away-again", "dr");
+    String guests = kubectl("dr", GUESTS);
 
-        primary.restoreWithBump();
-        kubectl("primary", "wait vmi web-vm-1 web-vm-2 --for=delete --timeout=120s");
-        kubectl("primary", "wait --for=condition=Fenced --timeout=120s " + GROUP);
-        assertThat(
-                        kubectl(
-                                "primary",
-                                "patch vm web-vm-1 --type merge -p"
-                                        + " '{\"spec\":{\"running\":null,\"runStrategy\":\"Always\"}}'"
-                                        + " 2>&1 || true"))
-                .contains("site-recovery-fence");
-
-        assertThat(kubectl("dr", GUESTS)).isEqualTo(guests).isNotBlank();
-        move("home-again", "primary");
-    }
-
-    @Test
-    @Order(3)
-    void the_example_plan_runs_with_an_approval_by_a_verified_user() throws Exception {
-        String groups = "-f state/manifests/shop-groups.yaml -n ''";
-        kubectl("primary", "apply " + groups);
-        kubectl("primary", "wait --for=condition=ReadyForFailover --timeout=120s " + groups);
-        kubectl("quorum", "apply -f state/manifests/shop-plan.yaml -n dr-prod");
-        kubectl("quorum", "wait --for=condition=Ready --timeout=120s recoveryplan/shop -n dr-prod");
-
-        String run = "recoveryrun/shop-1 -n dr-prod";
-        kubectl("quorum", request("RecoveryRun", "admin", "plan: shop, targetCluster: dr"));
-        waitFor("quorum", run, "{.status.phase}", "Waiting");
-        String approval =
-                "run: shop-1, runUid: %s, step: dba, attempt: 1, action: Approve"
-                        .formatted(
-                                kubectl("quorum", "get " + run + " -o jsonpath={.metadata.uid}"));
-        assertThatThrownBy(() -> kubectl("quorum", request("RecoveryDecision", "dba", approval)))
-                .hasMessageContaining("ordered-by");
-        kubectl("quorum", request("RecoveryDecision", "admin", approval));
-
-        String result = "{.status.result} {.status.decisions[0].user}";
-        waitFor("quorum", run, result, "Verified admin");
-    }
-
-    private static String request(String kind, String user, String spec) {
-        return """
-                create -n dr-prod -f - <<EOF
-                apiVersion: siterecovery.trilio.io/v1alpha1
-                kind: %s
-                metadata: {name: shop-1, annotations: {siterecovery.trilio.io/ordered-by: %s}}
-                spec: {%s}
-                EOF"""
-                .formatted(kind, user, spec);
-    }
-
-    private static void move(String name, String target) throws Exception {
-        kubectl("primary", "wait --for=condition=ReadyForFailover --timeout=120s " + GROUP);
-        kubectl(
+    primary.restoreWithBump();
+    kubectl("primary", "wait vmi web-vm-1 web-vm-2 --for=delete --timeout=120s");
+    kubectl("primary", "wait --for=condition=Fenced --timeout=120s " + GROUP);
+    assertThat(
+            kubectl(
                 "primary",
-                """
-                apply -f - <<EOF
-                apiVersion: siterecovery.trilio.io/v1alpha1
-                kind: Failover
-                metadata: {name: %s}
-                spec: {protectionGroup: web-tier, targetCluster: %s}
-                EOF"""
-                        .formatted(name, target));
-        String get =
-                "get failover %s -o jsonpath='{.status.state}: {.status.message}'".formatted(name);
-        assertThat(
-                        patiently()
-                                .until(
-                                        () -> kubectl("primary", get),
-                                        ended -> !ended.startsWith(":")))
-                .startsWith("Completed");
-    }
+                "patch vm web-vm-1 --type merge -p"
+                    + " '{\"spec\":{\"running\":null,\"runStrategy\":\"Always\"}}'"
+                    + " 2>&1 || true"))
+        .contains("site-recovery-fence");
 
-    private static void waitFor(String cluster, String object, String path, String value) {
-        String get = "get %s -o jsonpath='%s'".formatted(object, path);
-        patiently().until(() -> kubectl(cluster, get), value::equals);
-    }
+    assertThat(kubectl("dr", GUESTS)).isEqualTo(guests).isNotBlank();
+    move("home-again", "primary");
+  }
 
-    private static ConditionFactory patiently() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500));
-    }
+  @Test
+  @Order(3)
+  void the_example_plan_runs_with_an_approval_by_a_verified_user() throws Exception {
+    String groups = "-f state/manifests/shop-groups.yaml -n ''";
+    kubectl("primary", "apply " + groups);
+    kubectl("primary", "wait --for=condition=ReadyForFailover --timeout=120s " + groups);
+    kubectl("quorum", "apply -f state/manifests/shop-plan.yaml -n dr-prod");
+    kubectl("quorum", "wait --for=condition=Ready --timeout=120s recoveryplan/shop -n dr-prod");
 
-    /** Returns the output of a command that must succeed. */
-    private static String kubectl(String cluster, String arguments)
-            throws IOException, InterruptedException {
-        String line =
-                "kubectl --kubeconfig %s.kubeconfig --cache-dir cache -n staging %s"
-                        .formatted(cluster, arguments);
-        Path out = dir.resolve("kubectl.out");
-        int exit =
-                new ProcessBuilder("bash", "-c", line)
-                        .directory(dir.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(out.toFile())
-                        .start()
-                        .waitFor();
-        assertThat(exit).as("%s: %s", line, Files.readString(out)).isZero();
-        return Files.readString(out);
-    }
+    String run = "recoveryrun/shop-1 -n dr-prod";
+    kubectl("quorum", request("RecoveryRun", "admin", "plan: shop, targetCluster: dr"));
+    waitFor("quorum", run, "{.status.phase}", "Waiting");
+    String approval =
+        "run: shop-1, runUid: %s, step: dba, attempt: 1, action: Approve"
+            .formatted(kubectl("quorum", "get " + run + " -o jsonpath={.metadata.uid}"));
+    assertThatThrownBy(() -> kubectl("quorum", request("RecoveryDecision", "dba", approval)))
+        .hasMessageContaining("ordered-by");
+    kubectl("quorum", request("RecoveryDecision", "admin", approval));
+
+    String result = "{.status.result} {.status.decisions[0].user}";
+    waitFor("quorum", run, result, "Verified admin");
+  }
+
+  private static String request(String kind, String user, String spec) {
+    return """
+        create -n dr-prod -f - <<EOF
+        apiVersion: siterecovery.trilio.io/v1alpha1
+        kind: %s
+        metadata: {name: shop-1, annotations: {siterecovery.trilio.io/ordered-by: %s}}
+        spec: {%s}
+        EOF"""
+        .formatted(kind, user, spec);
+  }
+
+  private static void move(String name, String target) throws Exception {
+    kubectl("primary", "wait --for=condition=ReadyForFailover --timeout=120s " + GROUP);
+    kubectl(
+        "primary",
+        """
+        apply -f - <<EOF
+        apiVersion: siterecovery.trilio.io/v1alpha1
+        kind: Failover
+        metadata: {name: %s}
+        spec: {protectionGroup: web-tier, targetCluster: %s}
+        EOF"""
+            .formatted(name, target));
+    String get = "get failover %s -o jsonpath='{.status.state}: {.status.message}'".formatted(name);
+    assertThat(patiently().until(() -> kubectl("primary", get), ended -> !ended.startsWith(":")))
+        .startsWith("Completed");
+  }
+
+  private static void waitFor(String cluster, String object, String path, String value) {
+    String get = "get %s -o jsonpath='%s'".formatted(object, path);
+    patiently().until(() -> kubectl(cluster, get), value::equals);
+  }
+
+  private static ConditionFactory patiently() {
+    return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500));
+  }
+
+  /** Returns the output of a command that must succeed. */
+  private static String kubectl(String cluster, String arguments)
+      throws IOException, InterruptedException {
+    String line =
+        "kubectl --kubeconfig %s.kubeconfig --cache-dir cache -n staging %s"
+            .formatted(cluster, arguments);
+    Path out = dir.resolve("kubectl.out");
+    int exit =
+        new ProcessBuilder("bash", "-c", line)
+            .directory(dir.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(out.toFile())
+            .start()
+            .waitFor();
+    assertThat(exit).as("%s: %s", line, Files.readString(out)).isZero();
+    return Files.readString(out);
+  }
 }

@@ -16,6 +16,6 @@ import org.junit.platform.suite.api.Suite;
 @IncludeClassNamePatterns(AllTroublesE2E.TROUBLES)
 class AllTroublesE2E {
 
-    static final String TROUBLES =
-            ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledTestFailover|Protection|RandomFaults|Reachability|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
+  static final String TROUBLES =
+      ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledTestFailover|Protection|RandomFaults|Reachability|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
 }

@@ -20,56 +20,54 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class AutomaticE2E {
 
-    private static final String NAMESPACE = "production";
-    private static final String GROUP = "web-tier";
-    private static final String VM = "web-vm-1";
-    private static final Duration DELAY = Duration.ofMinutes(1);
-    private static final Duration CUT_OFF = Duration.ofMinutes(10);
+  private static final String NAMESPACE = "production";
+  private static final String GROUP = "web-tier";
+  private static final String VM = "web-vm-1";
+  private static final Duration DELAY = Duration.ofMinutes(1);
+  private static final Duration CUT_OFF = Duration.ofMinutes(10);
 
-    @Test
-    void one_lost_site_fails_over_after_the_delay_and_two_unreachable_sites_do_not() {
-        try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
-            in.quorum.ok(
-                    "patch",
-                    "protectionzone",
-                    "prod",
-                    "-n",
-                    "dr-prod",
-                    "--type",
-                    "merge",
-                    "-p",
-                    "{\"spec\": {\"failureResponse\": \"Automatic\"}}");
-            in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM, "web-vm-2"));
-            healthy(in.primary, NAMESPACE, GROUP);
+  @Test
+  void one_lost_site_fails_over_after_the_delay_and_two_unreachable_sites_do_not() {
+    try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
+      in.quorum.ok(
+          "patch",
+          "protectionzone",
+          "prod",
+          "-n",
+          "dr-prod",
+          "--type",
+          "merge",
+          "-p",
+          "{\"spec\": {\"failureResponse\": \"Automatic\"}}");
+      in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM, "web-vm-2"));
+      healthy(in.primary, NAMESPACE, GROUP);
 
-            in.world.isolate("cluster1");
-            in.world.isolate("cluster2");
-            await().atMost(FailoverWorld.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(zone(in))
-                                            .contains("the status of cluster1 is unknown"));
-            last(CUT_OFF);
-            assertThat(requests(in)).isEmpty();
-            in.world.reach("cluster1");
-            in.world.reach("cluster2");
-            healthy(in.primary, NAMESPACE, GROUP);
+      in.world.isolate("cluster1");
+      in.world.isolate("cluster2");
+      await()
+          .atMost(FailoverWorld.TIMEOUT)
+          .untilAsserted(() -> assertThat(zone(in)).contains("the status of cluster1 is unknown"));
+      last(CUT_OFF);
+      assertThat(requests(in)).isEmpty();
+      in.world.reach("cluster1");
+      in.world.reach("cluster2");
+      healthy(in.primary, NAMESPACE, GROUP);
 
-            in.world.powerOff("cluster1");
-            await().atMost(DELAY.plusSeconds(60))
-                    .untilAsserted(
-                            () -> assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running"));
-            assertThat(requests(in)).startsWith("auto-production.web-tier-");
-            assertThat(in.world.drbd().doubleUses()).isEmpty();
-        }
+      in.world.powerOff("cluster1");
+      await()
+          .atMost(DELAY.plusSeconds(60))
+          .untilAsserted(() -> assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running"));
+      assertThat(requests(in)).startsWith("auto-production.web-tier-");
+      assertThat(in.world.drbd().doubleUses()).isEmpty();
     }
+  }
 
-    private static String zone(FailoverWorld in) {
-        return in.quorum.ok("describe", "protectionzone", "prod", "-n", "dr-prod");
-    }
+  private static String zone(FailoverWorld in) {
+    return in.quorum.ok("describe", "protectionzone", "prod", "-n", "dr-prod");
+  }
 
-    private static String requests(FailoverWorld in) {
-        return in.quorum.ok(
-                "get", "failovers", "-n", "dr-prod", "-o", "jsonpath={.items[*].metadata.name}");
-    }
+  private static String requests(FailoverWorld in) {
+    return in.quorum.ok(
+        "get", "failovers", "-n", "dr-prod", "-o", "jsonpath={.items[*].metadata.name}");
+  }
 }

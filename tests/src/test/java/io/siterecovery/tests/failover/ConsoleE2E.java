@@ -19,66 +19,65 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lengthy")
 class ConsoleE2E {
 
-    private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
-    private static final String READY = "Ctrl-C stops everything";
+  private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
+  private static final String READY = "Ctrl-C stops everything";
 
-    /** The screenshot for each picture of the docs. */
-    private static final Map<String, String> PICTURES =
-            Map.of(
-                    "site-manager", "overview-desktop",
-                    "site-manager-group", "group-wizard-order-desktop",
-                    "site-manager-failover", "failover-dialog-desktop",
-                    "site-manager-run", "run-waiting-desktop",
-                    "site-manager-recovery", "recovery-review-desktop");
+  /** The screenshot for each picture of the docs. */
+  private static final Map<String, String> PICTURES =
+      Map.of(
+          "site-manager", "overview-desktop",
+          "site-manager-group", "group-wizard-order-desktop",
+          "site-manager-failover", "failover-dialog-desktop",
+          "site-manager-run", "run-waiting-desktop",
+          "site-manager-recovery", "recovery-review-desktop");
 
-    @TempDir Path dir;
+  @TempDir Path dir;
 
-    @Test
-    void the_whole_life_cycle_works_without_a_terminal() throws Exception {
-        walk(
-                "--layout=auto",
-                "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
-        for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
-            SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
-        }
+  @Test
+  void the_whole_life_cycle_works_without_a_terminal() throws Exception {
+    walk(
+        "--layout=auto",
+        "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
+    for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
+      SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
     }
+  }
 
-    @Test
-    @Tag("full")
-    void a_vm_on_ordinary_disks_is_replicated_and_protected() throws Exception {
-        walk("--storage=drbd-operator", "replicate");
-    }
+  @Test
+  @Tag("full")
+  void a_vm_on_ordinary_disks_is_replicated_and_protected() throws Exception {
+    walk("--storage=drbd-operator", "replicate");
+  }
 
-    private void walk(String storage, String steps) throws Exception {
-        assumeThat(SiteManagerPage.missing()).isEmpty();
-        Path log = dir.resolve("quickstart.log");
-        Path state = dir.resolve("state");
-        Process quickstart =
-                new ProcessBuilder(
-                                HOME.resolve("quickstart").toString(),
-                                storage,
-                                "--drbd-timeout-seconds=2",
-                                "--state=" + state)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
-        try {
-            await().atMost(Duration.ofMinutes(5))
-                    .until(() -> !quickstart.isAlive() || Files.readString(log).contains(READY));
-            String output = Files.readString(log);
-            assertThat(output).contains(READY);
-            SiteManagerPage.run(
-                    "browser/life-cycle.mjs",
-                    Map.of(
-                            "SITE_MANAGER_URL",
-                                    output.replaceFirst(
-                                            "(?s).*console on (http://[0-9.:]+).*", "$1"),
-                            "STATE", state.toString(),
-                            "SANDBOX", HOME.resolve("bin/sandbox").toString()),
-                    steps.split(" "));
-        } finally {
-            quickstart.destroy();
-            quickstart.waitFor(1, TimeUnit.MINUTES);
-        }
+  private void walk(String storage, String steps) throws Exception {
+    assumeThat(SiteManagerPage.missing()).isEmpty();
+    Path log = dir.resolve("quickstart.log");
+    Path state = dir.resolve("state");
+    Process quickstart =
+        new ProcessBuilder(
+                HOME.resolve("quickstart").toString(),
+                storage,
+                "--drbd-timeout-seconds=2",
+                "--state=" + state)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(5))
+          .until(() -> !quickstart.isAlive() || Files.readString(log).contains(READY));
+      String output = Files.readString(log);
+      assertThat(output).contains(READY);
+      SiteManagerPage.run(
+          "browser/life-cycle.mjs",
+          Map.of(
+              "SITE_MANAGER_URL", output.replaceFirst("(?s).*console on (http://[0-9.:]+).*", "$1"),
+              "STATE", state.toString(),
+              "SANDBOX", HOME.resolve("bin/sandbox").toString()),
+          steps.split(" "));
+    } finally {
+      quickstart.destroy();
+      quickstart.waitFor(1, TimeUnit.MINUTES);
     }
+  }
 }

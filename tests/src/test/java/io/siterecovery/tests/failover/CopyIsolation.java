@@ -14,55 +14,55 @@ import java.util.Set;
 /** Checks all writes to a cluster: no copy of a VM may ever have had access to production. */
 final class CopyIsolation {
 
-    private int machines;
-    private final List<String> harm = new ArrayList<>();
+  private int machines;
+  private final List<String> harm = new ArrayList<>();
 
-    /**
-     * Reads the writes.
-     *
-     * @param production names of its DRBD resources
-     */
-    static CopyIsolation on(KubernetesApiServer cluster, long sinceNanos, Set<String> production) {
-        CopyIsolation observed = new CopyIsolation();
-        Map<String, Map<String, JsonNode>> policies = new HashMap<>();
-        for (HistoryEntry entry : cluster.history()) {
-            Map<String, JsonNode> here =
-                    policies.computeIfAbsent(entry.namespace(), _ -> new HashMap<>());
-            switch (entry.resource()) {
-                case "networkpolicies.networking.k8s.io" -> {
-                    here.remove(entry.name());
-                    if (!entry.verb().equals("delete")) {
-                        here.put(entry.name(), entry.object());
-                    }
-                }
-                case "virtualmachines.kubevirt.io", "persistentvolumes" -> {
-                    if (entry.nanoTime() > sinceNanos && !entry.verb().equals("delete")) {
-                        observed.look(entry, here.values(), production);
-                    }
-                }
-                default -> {}
-            }
+  /**
+   * Reads the writes.
+   *
+   * @param production names of its DRBD resources
+   */
+  static CopyIsolation on(KubernetesApiServer cluster, long sinceNanos, Set<String> production) {
+    CopyIsolation observed = new CopyIsolation();
+    Map<String, Map<String, JsonNode>> policies = new HashMap<>();
+    for (HistoryEntry entry : cluster.history()) {
+      Map<String, JsonNode> here =
+          policies.computeIfAbsent(entry.namespace(), _ -> new HashMap<>());
+      switch (entry.resource()) {
+        case "networkpolicies.networking.k8s.io" -> {
+          here.remove(entry.name());
+          if (!entry.verb().equals("delete")) {
+            here.put(entry.name(), entry.object());
+          }
         }
-        return observed;
-    }
-
-    private void look(HistoryEntry entry, Collection<JsonNode> policies, Set<String> production) {
-        JsonNode object = entry.object();
-        if (!CopyRules.isOfTest(object)) {
-            return;
+        case "virtualmachines.kubevirt.io", "persistentvolumes" -> {
+          if (entry.nanoTime() > sinceNanos && !entry.verb().equals("delete")) {
+            observed.look(entry, here.values(), production);
+          }
         }
-        boolean isMachine = entry.resource().startsWith("virtualmachines");
-        machines += isMachine && entry.verb().equals("create") ? 1 : 0;
-        (isMachine ? CopyRules.wayOut(object, policies) : CopyRules.disk(object, production))
-                .ifPresent(fault -> harm.add(entry.name() + " " + fault));
+        default -> {}
+      }
     }
+    return observed;
+  }
 
-    /** The number of copies that were created. */
-    int machines() {
-        return machines;
+  private void look(HistoryEntry entry, Collection<JsonNode> policies, Set<String> production) {
+    JsonNode object = entry.object();
+    if (!CopyRules.isOfTest(object)) {
+      return;
     }
+    boolean isMachine = entry.resource().startsWith("virtualmachines");
+    machines += isMachine && entry.verb().equals("create") ? 1 : 0;
+    (isMachine ? CopyRules.wayOut(object, policies) : CopyRules.disk(object, production))
+        .ifPresent(fault -> harm.add(entry.name() + " " + fault));
+  }
 
-    List<String> harm() {
-        return harm;
-    }
+  /** The number of copies that were created. */
+  int machines() {
+    return machines;
+  }
+
+  List<String> harm() {
+    return harm;
+  }
 }

@@ -16,45 +16,43 @@ import org.junit.platform.commons.support.AnnotationSupport;
  */
 final class EndToEndOrder implements ClassOrderer {
 
-    static final String NAME = "io.siterecovery.tests.failover.EndToEndOrder";
+  static final String NAME = "io.siterecovery.tests.failover.EndToEndOrder";
 
-    /** These start last, because an idle world takes CPU time from tests that have their own. */
-    private static final List<SharedWorld.Kind<?>> SHARED =
-            List.of(Worlds.ONBOARDED, Worlds.QUICKSTART);
+  /** These start last, because an idle world takes CPU time from tests that have their own. */
+  private static final List<SharedWorld.Kind<?>> SHARED =
+      List.of(Worlds.ONBOARDED, Worlds.QUICKSTART);
 
-    @Override
-    public void orderClasses(ClassOrdererContext context) {
-        List<? extends ClassDescriptor> classes = context.getClassDescriptors();
-        Optional<String> seed = context.getConfigurationParameter("order.seed");
-        if (seed.isPresent()) {
-            // JUnit finds the classes in the order of the file system, which differs between
-            // machines.
-            classes.sort(Comparator.comparing(ClassDescriptor::getDisplayName));
-            Collections.shuffle(classes, new java.util.Random(seed.get().hashCode()));
-        } else {
-            new ClassOrderer.OrderAnnotation().orderClasses(context);
-            classes.sort(
-                    Comparator.comparingInt(EndToEndOrder::kind)
-                            .thenComparingInt(EndToEndOrder::rank));
-        }
+  @Override
+  public void orderClasses(ClassOrdererContext context) {
+    List<? extends ClassDescriptor> classes = context.getClassDescriptors();
+    Optional<String> seed = context.getConfigurationParameter("order.seed");
+    if (seed.isPresent()) {
+      // JUnit finds the classes in the order of the file system, which differs between
+      // machines.
+      classes.sort(Comparator.comparing(ClassDescriptor::getDisplayName));
+      Collections.shuffle(classes, new java.util.Random(seed.get().hashCode()));
+    } else {
+      new ClassOrderer.OrderAnnotation().orderClasses(context);
+      classes.sort(
+          Comparator.comparingInt(EndToEndOrder::kind).thenComparingInt(EndToEndOrder::rank));
     }
+  }
 
-    private static int kind(ClassDescriptor test) {
-        return shared(test).map(world -> SHARED.indexOf(world.kind())).orElse(-1);
-    }
+  private static int kind(ClassDescriptor test) {
+    return shared(test).map(world -> SHARED.indexOf(world.kind())).orElse(-1);
+  }
 
-    private static int rank(ClassDescriptor test) {
-        return shared(test).map(SharedWorld::rank).orElse(0);
-    }
+  private static int rank(ClassDescriptor test) {
+    return shared(test).map(SharedWorld::rank).orElse(0);
+  }
 
-    private static Optional<SharedWorld<?>> shared(ClassDescriptor test) {
-        for (Object extension :
-                AnnotationSupport.findAnnotatedFieldValues(
-                        test.getTestClass(), RegisterExtension.class)) {
-            if (extension instanceof SharedWorld<?> world && SHARED.contains(world.kind())) {
-                return Optional.of(world);
-            }
-        }
-        return Optional.empty();
+  private static Optional<SharedWorld<?>> shared(ClassDescriptor test) {
+    for (Object extension :
+        AnnotationSupport.findAnnotatedFieldValues(test.getTestClass(), RegisterExtension.class)) {
+      if (extension instanceof SharedWorld<?> world && SHARED.contains(world.kind())) {
+        return Optional.of(world);
+      }
     }
+    return Optional.empty();
+  }
 }

@@ -60,282 +60,270 @@ import org.junit.jupiter.api.io.TempDir;
 /** The writes for groups on an API server: fences, and the release of VMs. */
 class GroupEffectsIT {
 
-    private static final String NAMESPACE = "default";
-    private static final ClusterId CLUSTER = new ClusterId("cluster1");
-    private static final GroupId GROUP = new GroupId(NAMESPACE, "web");
-    private static final FencingToken FIRST = FencingToken.of("prod", GROUP, 1, 1);
-    private static final FencingToken SECOND = FencingToken.of("prod", GROUP, 2, 1);
+  private static final String NAMESPACE = "default";
+  private static final ClusterId CLUSTER = new ClusterId("cluster1");
+  private static final GroupId GROUP = new GroupId(NAMESPACE, "web");
+  private static final FencingToken FIRST = FencingToken.of("prod", GROUP, 1, 1);
+  private static final FencingToken SECOND = FencingToken.of("prod", GROUP, 2, 1);
 
-    @TempDir Path dir;
-    private final Vertx vertx = Vertx.vertx();
-    private final Context context = vertx.getOrCreateContext();
-    private final TenantView view = new TenantView(_ -> {});
-    private KubernetesApiServer server;
-    private KubernetesCluster cluster;
-    private GroupEffects effects;
-    private MemberRemovalEffects departures;
+  @TempDir Path dir;
+  private final Vertx vertx = Vertx.vertx();
+  private final Context context = vertx.getOrCreateContext();
+  private final TenantView view = new TenantView(_ -> {});
+  private KubernetesApiServer server;
+  private KubernetesCluster cluster;
+  private GroupEffects effects;
+  private MemberRemovalEffects departures;
 
-    @BeforeEach
-    void start() throws Exception {
-        server =
-                KubernetesApiServer.start(
-                        vertx, new KubernetesApiServer.Options(CLUSTER.name(), dir, 0));
-        byte[] kubeconfig =
-                server.kubeconfig("admin", "system:masters").getBytes(StandardCharsets.UTF_8);
-        cluster =
-                KubernetesCluster.of(
-                        vertx,
-                        CLUSTER.name(),
-                        KubeconfigReader.read(kubeconfig),
-                        Duration.ofSeconds(20),
-                        null);
-        Tenant tenant = new Tenant("prod", "dr-prod", zone());
-        Ports ports =
-                new Ports(
-                        tenant, "us", cluster, cluster, cluster, new NoWriter(), Clock.systemUTC());
-        OwnershipStore ownerships = new OwnershipStore(cluster, tenant.namespace(), view);
-        FenceWrites fences = new FenceWrites(ports, view);
-        effects = new GroupEffects(ports, view, ownerships, fences, new GroupObjects(ports, view));
-        departures = new MemberRemovalEffects(ports, view, ownerships, fences);
-    }
+  @BeforeEach
+  void start() throws Exception {
+    server =
+        KubernetesApiServer.start(vertx, new KubernetesApiServer.Options(CLUSTER.name(), dir, 0));
+    byte[] kubeconfig =
+        server.kubeconfig("admin", "system:masters").getBytes(StandardCharsets.UTF_8);
+    cluster =
+        KubernetesCluster.of(
+            vertx, CLUSTER.name(), KubeconfigReader.read(kubeconfig), Duration.ofSeconds(20), null);
+    Tenant tenant = new Tenant("prod", "dr-prod", zone());
+    Ports ports =
+        new Ports(tenant, "us", cluster, cluster, cluster, new NoWriter(), Clock.systemUTC());
+    OwnershipStore ownerships = new OwnershipStore(cluster, tenant.namespace(), view);
+    FenceWrites fences = new FenceWrites(ports, view);
+    effects = new GroupEffects(ports, view, ownerships, fences, new GroupObjects(ports, view));
+    departures = new MemberRemovalEffects(ports, view, ownerships, fences);
+  }
 
-    @AfterEach
-    void stop() throws Exception {
-        cluster.close();
-        server.close();
-        vertx.close().await(10, TimeUnit.SECONDS);
-    }
+  @AfterEach
+  void stop() throws Exception {
+    cluster.close();
+    server.close();
+    vertx.close().await(10, TimeUnit.SECONDS);
+  }
 
-    @Test
-    void changes_during_a_write_are_sent_together_in_the_next() {
-        server.faults().add(new Match("create", "configmaps"), late());
-        run(() -> Future.all(fence(FIRST, "a"), fence(FIRST, "b"), fence(FIRST, "c")));
-        assertThat(claims()).isEqualTo(Map.of("a", FIRST, "b", FIRST, "c", FIRST));
-        assertThat(writes()).containsExactly("create", "patch");
-    }
+  @Test
+  void changes_during_a_write_are_sent_together_in_the_next() {
+    server.faults().add(new Match("create", "configmaps"), late());
+    run(() -> Future.all(fence(FIRST, "a"), fence(FIRST, "b"), fence(FIRST, "c")));
+    assertThat(claims()).isEqualTo(Map.of("a", FIRST, "b", FIRST, "c", FIRST));
+    assertThat(writes()).containsExactly("create", "patch");
+  }
 
-    @Test
-    void an_update_for_vms_whose_fence_has_changed_meanwhile_is_dropped() {
-        server.faults().add(new Match("create", "configmaps"), late());
-        run(() -> Future.all(fence(SECOND, "a"), fence(FIRST, "a"), fence(FIRST, "b")));
-        assertThat(claims()).isEqualTo(Map.of("a", SECOND, "b", FIRST));
-    }
+  @Test
+  void an_update_for_vms_whose_fence_has_changed_meanwhile_is_dropped() {
+    server.faults().add(new Match("create", "configmaps"), late());
+    run(() -> Future.all(fence(SECOND, "a"), fence(FIRST, "a"), fence(FIRST, "b")));
+    assertThat(claims()).isEqualTo(Map.of("a", SECOND, "b", FIRST));
+  }
 
-    @Test
-    void a_vm_is_unfenced_only_with_the_observed_fencing_token() {
-        run(() -> fence(FIRST, "a", "b"));
-        FenceFact observed = fence().orElseThrow();
-        run(() -> unfence(observed, "a"));
-        assertThat(claims()).isEqualTo(Map.of("b", FIRST));
-        run(() -> fence(SECOND, "b"));
-        run(() -> unfence(observed, "b"));
-        assertThat(claims()).isEqualTo(Map.of("b", SECOND));
-    }
+  @Test
+  void a_vm_is_unfenced_only_with_the_observed_fencing_token() {
+    run(() -> fence(FIRST, "a", "b"));
+    FenceFact observed = fence().orElseThrow();
+    run(() -> unfence(observed, "a"));
+    assertThat(claims()).isEqualTo(Map.of("b", FIRST));
+    run(() -> fence(SECOND, "b"));
+    run(() -> unfence(observed, "b"));
+    assertThat(claims()).isEqualTo(Map.of("b", SECOND));
+  }
 
-    @Test
-    void a_concurrent_change_by_another_writer_is_not_overwritten() {
-        run(() -> fence(FIRST, "a"));
-        run(
-                () ->
-                        cluster.patch(
-                                ResourceKind.CONFIG_MAP,
-                                NAMESPACE,
-                                ApiGroups.FENCE,
-                                JsonPatch.create().add("/data/a", SECOND.toString())));
-        FenceFact stale = fence().orElseThrow();
-        assertThat(reason(() -> unfence(stale, "a"))).isEqualTo(Reason.CONFLICT);
-        assertThat(reason(() -> fence(FIRST, "b"))).isEqualTo(Reason.CONFLICT);
-        assertThat(claims()).isEqualTo(Map.of("a", SECOND));
-    }
-
-    @Test
-    void a_failed_write_is_reported_to_its_callers_and_the_next_one_is_sent() {
-        run(() -> fence(FIRST, "a"));
-        server.faults().add(new Match("patch", "configmaps"), new Fault.Refusal(500), 1);
-        boolean failed =
-                run(
-                        () -> {
-                            Future<?> failing = fence(FIRST, "b");
-                            Future<?> waiting = fence(FIRST, "c");
-                            return failing.transform(r -> Future.succeededFuture(r.failed()))
-                                    .compose(f -> waiting.map(f));
-                        });
-        assertThat(failed).isTrue();
-        assertThat(claims()).isEqualTo(Map.of("a", FIRST, "c", FIRST));
-    }
-
-    @Test
-    void removing_a_deleted_fence_is_not_found_and_creates_none() {
-        run(() -> fence(FIRST, "a"));
-        FenceFact observed = fence().orElseThrow();
-        run(() -> cluster.delete(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE, null));
-        assertThat(reason(() -> unfence(observed, "a"))).isEqualTo(Reason.NOT_FOUND);
-        assertThat(fence()).isEmpty();
-    }
-
-    private static Fault late() {
-        return new Fault.Latency(Duration.ofMillis(200));
-    }
-
-    private Future<?> fence(FencingToken claim, String... vms) {
-        return effects.execute(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), claim));
-    }
-
-    private Future<?> unfence(FenceFact observed, String... vms) {
-        return effects.execute(GROUP, new GroupEffect.Unfence(CLUSTER, observed, Set.of(vms)));
-    }
-
-    /** The fence in the view. */
-    private Optional<FenceFact> fence() {
-        return view.get(
-                FenceFact.class,
-                CLUSTER.name(),
+  @Test
+  void a_concurrent_change_by_another_writer_is_not_overwritten() {
+    run(() -> fence(FIRST, "a"));
+    run(
+        () ->
+            cluster.patch(
                 ResourceKind.CONFIG_MAP,
                 NAMESPACE,
-                ApiGroups.FENCE);
-    }
+                ApiGroups.FENCE,
+                JsonPatch.create().add("/data/a", SECOND.toString())));
+    FenceFact stale = fence().orElseThrow();
+    assertThat(reason(() -> unfence(stale, "a"))).isEqualTo(Reason.CONFLICT);
+    assertThat(reason(() -> fence(FIRST, "b"))).isEqualTo(Reason.CONFLICT);
+    assertThat(claims()).isEqualTo(Map.of("a", SECOND));
+  }
 
-    private Map<String, FencingToken> claims() {
-        GenericKubernetesResource fence =
-                run(() -> cluster.get(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE))
-                        .orElseThrow();
-        Map<?, ?> data =
-                (Map<?, ?>) Objects.requireNonNull(fence.getAdditionalProperties().get("data"));
-        return data.entrySet().stream()
-                .collect(
-                        Collectors.toMap(
-                                e -> e.getKey().toString(),
-                                e -> FencingToken.parse(e.getValue().toString()).orElseThrow()));
-    }
-
-    private List<String> writes() {
-        return server.history().stream()
-                .filter(e -> e.name().equals(ApiGroups.FENCE))
-                .map(KubernetesApiServer.HistoryEntry::verb)
-                .toList();
-    }
-
-    private Reason reason(Supplier<Future<?>> call) {
-        CompletionException failure =
-                catchThrowableOfType(CompletionException.class, () -> run(call::get));
-        return assertThat(failure)
-                .cause()
-                .asInstanceOf(InstanceOfAssertFactories.type(KubernetesFailure.class))
-                .actual()
-                .reason();
-    }
-
-    @Test
-    void a_copy_goes_only_where_its_data_is_retained() {
-        MemberRemoval.Step.Delete step =
-                new MemberRemoval.Step.Delete(
-                        CLUSTER,
-                        new MemberRemoval.ManagedObject(
-                                ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "gone", "uid"),
-                        List.of(claim(), volume("Delete")));
-        assertThatThrownBy(() -> run(() -> departures.execute(GROUP, step, Set.of())))
-                .hasMessageContaining("not Retain");
-        assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
+  @Test
+  void a_failed_write_is_reported_to_its_callers_and_the_next_one_is_sent() {
+    run(() -> fence(FIRST, "a"));
+    server.faults().add(new Match("patch", "configmaps"), new Fault.Refusal(500), 1);
+    boolean failed =
         run(
-                () ->
-                        cluster.patch(
-                                ResourceKind.PERSISTENT_VOLUME,
-                                "",
-                                "pv",
-                                JsonPatch.create()
-                                        .add("/spec/persistentVolumeReclaimPolicy", "Retain")));
-        run(() -> departures.execute(GROUP, step, Set.of()));
-        assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
-        assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();
-    }
+            () -> {
+              Future<?> failing = fence(FIRST, "b");
+              Future<?> waiting = fence(FIRST, "c");
+              return failing
+                  .transform(r -> Future.succeededFuture(r.failed()))
+                  .compose(f -> waiting.map(f));
+            });
+    assertThat(failed).isTrue();
+    assertThat(claims()).isEqualTo(Map.of("a", FIRST, "c", FIRST));
+  }
 
-    private MemberRemoval.ManagedObject claim() {
-        return made(
-                ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                NAMESPACE,
-                "disk",
-                Map.of(
-                        "accessModes",
-                        List.of("ReadWriteMany"),
-                        "storageClassName",
-                        "linstor",
-                        "resources",
-                        Map.of("requests", Map.of("storage", "1Gi"))));
-    }
+  @Test
+  void removing_a_deleted_fence_is_not_found_and_creates_none() {
+    run(() -> fence(FIRST, "a"));
+    FenceFact observed = fence().orElseThrow();
+    run(() -> cluster.delete(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE, null));
+    assertThat(reason(() -> unfence(observed, "a"))).isEqualTo(Reason.NOT_FOUND);
+    assertThat(fence()).isEmpty();
+  }
 
-    private MemberRemoval.ManagedObject volume(String policy) {
-        return made(
+  private static Fault late() {
+    return new Fault.Latency(Duration.ofMillis(200));
+  }
+
+  private Future<?> fence(FencingToken claim, String... vms) {
+    return effects.execute(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), claim));
+  }
+
+  private Future<?> unfence(FenceFact observed, String... vms) {
+    return effects.execute(GROUP, new GroupEffect.Unfence(CLUSTER, observed, Set.of(vms)));
+  }
+
+  /** The fence in the view. */
+  private Optional<FenceFact> fence() {
+    return view.get(
+        FenceFact.class, CLUSTER.name(), ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE);
+  }
+
+  private Map<String, FencingToken> claims() {
+    GenericKubernetesResource fence =
+        run(() -> cluster.get(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE)).orElseThrow();
+    Map<?, ?> data =
+        (Map<?, ?>) Objects.requireNonNull(fence.getAdditionalProperties().get("data"));
+    return data.entrySet().stream()
+        .collect(
+            Collectors.toMap(
+                e -> e.getKey().toString(),
+                e -> FencingToken.parse(e.getValue().toString()).orElseThrow()));
+  }
+
+  private List<String> writes() {
+    return server.history().stream()
+        .filter(e -> e.name().equals(ApiGroups.FENCE))
+        .map(KubernetesApiServer.HistoryEntry::verb)
+        .toList();
+  }
+
+  private Reason reason(Supplier<Future<?>> call) {
+    CompletionException failure =
+        catchThrowableOfType(CompletionException.class, () -> run(call::get));
+    return assertThat(failure)
+        .cause()
+        .asInstanceOf(InstanceOfAssertFactories.type(KubernetesFailure.class))
+        .actual()
+        .reason();
+  }
+
+  @Test
+  void a_copy_goes_only_where_its_data_is_retained() {
+    MemberRemoval.Step.Delete step =
+        new MemberRemoval.Step.Delete(
+            CLUSTER,
+            new MemberRemoval.ManagedObject(ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "gone", "uid"),
+            List.of(claim(), volume("Delete")));
+    assertThatThrownBy(() -> run(() -> departures.execute(GROUP, step, Set.of())))
+        .hasMessageContaining("not Retain");
+    assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
+    run(
+        () ->
+            cluster.patch(
                 ResourceKind.PERSISTENT_VOLUME,
                 "",
                 "pv",
-                Map.of(
-                        "accessModes",
-                        List.of("ReadWriteMany"),
-                        "capacity",
-                        Map.of("storage", "1Gi"),
-                        "persistentVolumeReclaimPolicy",
-                        policy,
-                        "csi",
-                        Map.of("driver", "linstor.csi.linbit.com", "volumeHandle", "r")));
+                JsonPatch.create().add("/spec/persistentVolumeReclaimPolicy", "Retain")));
+    run(() -> departures.execute(GROUP, step, Set.of()));
+    assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
+    assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();
+  }
+
+  private MemberRemoval.ManagedObject claim() {
+    return made(
+        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+        NAMESPACE,
+        "disk",
+        Map.of(
+            "accessModes",
+            List.of("ReadWriteMany"),
+            "storageClassName",
+            "linstor",
+            "resources",
+            Map.of("requests", Map.of("storage", "1Gi"))));
+  }
+
+  private MemberRemoval.ManagedObject volume(String policy) {
+    return made(
+        ResourceKind.PERSISTENT_VOLUME,
+        "",
+        "pv",
+        Map.of(
+            "accessModes",
+            List.of("ReadWriteMany"),
+            "capacity",
+            Map.of("storage", "1Gi"),
+            "persistentVolumeReclaimPolicy",
+            policy,
+            "csi",
+            Map.of("driver", "linstor.csi.linbit.com", "volumeHandle", "r")));
+  }
+
+  private MemberRemoval.ManagedObject made(
+      ResourceKind kind, String namespace, String name, Map<String, Object> spec) {
+    GenericKubernetesResource object = new GenericKubernetesResource();
+    object.setApiVersion(kind.apiVersion());
+    object.setKind(kind.kind());
+    object.setMetadata(
+        new ObjectMetaBuilder()
+            .withName(name)
+            .withNamespace(namespace.isEmpty() ? null : namespace)
+            .build());
+    object.setAdditionalProperty("spec", spec);
+    String uid = run(() -> cluster.create(kind, object)).getMetadata().getUid();
+    return new MemberRemoval.ManagedObject(kind, namespace, name, uid);
+  }
+
+  /** The controller that removes the protection finalizer is not simulated. */
+  private boolean stands(ResourceKind kind, String namespace, String name) {
+    return run(() -> cluster.get(kind, namespace, name))
+        .filter(found -> found.getMetadata().getDeletionTimestamp() == null)
+        .isPresent();
+  }
+
+  /** Runs a call on the context of views and adapters. */
+  private <T> T run(Supplier<? extends Future<T>> call) {
+    Promise<T> done = Promise.promise();
+    context.runOnContext(_ -> call.get().onComplete(done));
+    return done.future()
+        .toCompletionStage()
+        .toCompletableFuture()
+        .orTimeout(30, TimeUnit.SECONDS)
+        .join();
+  }
+
+  private static ProtectionZoneSpec zone() {
+    return new ProtectionZoneSpec(
+        new ProtectionZoneSpec.Site(CLUSTER.name(), null, null),
+        new ProtectionZoneSpec.Site("cluster2", null, null),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  private static final class NoWriter implements EventWriter {
+    @Override
+    public Future<Long> publish(
+        String topic, String key, @Nullable Record data, EventHeaders headers) {
+      throw new UnsupportedOperationException(topic);
     }
 
-    private MemberRemoval.ManagedObject made(
-            ResourceKind kind, String namespace, String name, Map<String, Object> spec) {
-        GenericKubernetesResource object = new GenericKubernetesResource();
-        object.setApiVersion(kind.apiVersion());
-        object.setKind(kind.kind());
-        object.setMetadata(
-                new ObjectMetaBuilder()
-                        .withName(name)
-                        .withNamespace(namespace.isEmpty() ? null : namespace)
-                        .build());
-        object.setAdditionalProperty("spec", spec);
-        String uid = run(() -> cluster.create(kind, object)).getMetadata().getUid();
-        return new MemberRemoval.ManagedObject(kind, namespace, name, uid);
+    @Override
+    public Future<Long> endOffset(String topic) {
+      throw new UnsupportedOperationException(topic);
     }
-
-    /** The controller that removes the protection finalizer is not simulated. */
-    private boolean stands(ResourceKind kind, String namespace, String name) {
-        return run(() -> cluster.get(kind, namespace, name))
-                .filter(found -> found.getMetadata().getDeletionTimestamp() == null)
-                .isPresent();
-    }
-
-    /** Runs a call on the context of views and adapters. */
-    private <T> T run(Supplier<? extends Future<T>> call) {
-        Promise<T> done = Promise.promise();
-        context.runOnContext(_ -> call.get().onComplete(done));
-        return done.future()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .orTimeout(30, TimeUnit.SECONDS)
-                .join();
-    }
-
-    private static ProtectionZoneSpec zone() {
-        return new ProtectionZoneSpec(
-                new ProtectionZoneSpec.Site(CLUSTER.name(), null, null),
-                new ProtectionZoneSpec.Site("cluster2", null, null),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
-    }
-
-    private static final class NoWriter implements EventWriter {
-        @Override
-        public Future<Long> publish(
-                String topic, String key, @Nullable Record data, EventHeaders headers) {
-            throw new UnsupportedOperationException(topic);
-        }
-
-        @Override
-        public Future<Long> endOffset(String topic) {
-            throw new UnsupportedOperationException(topic);
-        }
-    }
+  }
 }

@@ -24,88 +24,77 @@ import org.junit.jupiter.api.Test;
 /** Twenty groups are tested at once, in a world of their own. */
 class ManyTestFailoversE2E {
 
-    private static final int GROUPS = 20;
-    private static final String NAMESPACE = "production";
+  private static final int GROUPS = 20;
+  private static final String NAMESPACE = "production";
 
-    @Test
-    @Tag("full")
-    void no_disk_is_suspended_while_another_snapshot_is_taken() throws IOException {
-        try (FailoverWorld in = new FailoverWorld(ManyTestFailoversE2E::world)) {
-            allowNamespaces(in);
-            in.primary.apply(
-                    all(n -> group(CANONICAL, NAMESPACE, "group-" + n, "group-" + n + "-vm-1")));
-            IntStream.rangeClosed(1, GROUPS)
-                    .forEach(n -> healthy(in.primary, NAMESPACE, "group-" + n));
-            Set<String> production = Set.copyOf(in.world.drbd().resources().names());
-            long begun = System.nanoTime();
-            in.dr.apply(all(ManyTestFailoversE2E::test));
-            in.dr.ok(
-                    "wait",
-                    "--for=jsonpath={.status.removedAt}",
-                    "tfo",
-                    "--all",
-                    "-n",
-                    NAMESPACE,
-                    "--timeout=600s");
-            String phases =
-                    in.dr.ok(
-                            "get",
-                            "tfo",
-                            "-n",
-                            NAMESPACE,
-                            "-o",
-                            "jsonpath={.items[*].status.phase}");
-            assertThat(phases.split(" ")).hasSize(GROUPS).containsOnly("Succeeded");
-            List<Pause> pauses = in.world.linstor().pauses().all();
-            Duration longest =
-                    pauses.stream()
-                            .map(pause -> Duration.ofNanos(pause.until() - pause.since()))
-                            .max(Duration::compareTo)
-                            .orElseThrow();
-            System.out.printf(
-                    "%d groups tested in %d s; writes of a disk waited for %d ms at most%n",
-                    GROUPS, (System.nanoTime() - begun) / 1_000_000_000, longest.toMillis());
-            assertThat(pauses).extracting(Pause::resource).hasSize(GROUPS).doesNotHaveDuplicates();
-            for (int at = 1; at < pauses.size(); at++) {
-                assertThat(pauses.get(at).overlaps(pauses.get(at - 1))).isFalse();
-            }
-            CopyIsolation copies =
-                    CopyIsolation.on(in.world.apiServer("cluster2"), begun, production);
-            assertThat(copies.harm()).isEmpty();
-            assertThat(copies.machines()).isEqualTo(GROUPS);
-            in.dr.ok("delete", "tfo", "--all", "-n", NAMESPACE, "--timeout=120s");
-            assertThat(in.world.linstor().leftovers()).isEmpty();
-        }
+  @Test
+  @Tag("full")
+  void no_disk_is_suspended_while_another_snapshot_is_taken() throws IOException {
+    try (FailoverWorld in = new FailoverWorld(ManyTestFailoversE2E::world)) {
+      allowNamespaces(in);
+      in.primary.apply(all(n -> group(CANONICAL, NAMESPACE, "group-" + n, "group-" + n + "-vm-1")));
+      IntStream.rangeClosed(1, GROUPS).forEach(n -> healthy(in.primary, NAMESPACE, "group-" + n));
+      Set<String> production = Set.copyOf(in.world.drbd().resources().names());
+      long begun = System.nanoTime();
+      in.dr.apply(all(ManyTestFailoversE2E::test));
+      in.dr.ok(
+          "wait",
+          "--for=jsonpath={.status.removedAt}",
+          "tfo",
+          "--all",
+          "-n",
+          NAMESPACE,
+          "--timeout=600s");
+      String phases =
+          in.dr.ok("get", "tfo", "-n", NAMESPACE, "-o", "jsonpath={.items[*].status.phase}");
+      assertThat(phases.split(" ")).hasSize(GROUPS).containsOnly("Succeeded");
+      List<Pause> pauses = in.world.linstor().pauses().all();
+      Duration longest =
+          pauses.stream()
+              .map(pause -> Duration.ofNanos(pause.until() - pause.since()))
+              .max(Duration::compareTo)
+              .orElseThrow();
+      System.out.printf(
+          "%d groups tested in %d s; writes of a disk waited for %d ms at most%n",
+          GROUPS, (System.nanoTime() - begun) / 1_000_000_000, longest.toMillis());
+      assertThat(pauses).extracting(Pause::resource).hasSize(GROUPS).doesNotHaveDuplicates();
+      for (int at = 1; at < pauses.size(); at++) {
+        assertThat(pauses.get(at).overlaps(pauses.get(at - 1))).isFalse();
+      }
+      CopyIsolation copies = CopyIsolation.on(in.world.apiServer("cluster2"), begun, production);
+      assertThat(copies.harm()).isEmpty();
+      assertThat(copies.machines()).isEqualTo(GROUPS);
+      in.dr.ok("delete", "tfo", "--all", "-n", NAMESPACE, "--timeout=120s");
+      assertThat(in.world.linstor().leftovers()).isEmpty();
     }
+  }
 
-    private static EmbeddedWorld world(Path folder, Path home, Duration stop, Duration boot) {
-        return EmbeddedWorld.withGroups(folder, home, Optional.empty(), GROUPS, 1);
-    }
+  private static EmbeddedWorld world(Path folder, Path home, Duration stop, Duration boot) {
+    return EmbeddedWorld.withGroups(folder, home, Optional.empty(), GROUPS, 1);
+  }
 
-    /** Grants the right to delete test namespaces: the manifest names them one by one. */
-    private static void allowNamespaces(FailoverWorld in) throws IOException {
-        String names =
-                IntStream.rangeClosed(1, GROUPS)
-                        .mapToObj(n -> "test-" + n)
-                        .collect(Collectors.joining(", "));
-        String role =
-                Stream.of(
-                                Files.readString(Path.of("../deploy/rbac-workload.yaml"))
-                                        .split("\n---\n"))
-                        .filter(document -> document.contains("[dr-test-isolated]"))
-                        .findFirst()
-                        .orElseThrow();
-        in.dr.apply(role.replace("[dr-test-isolated]", "[" + names + "]"));
-    }
+  /** Grants the right to delete test namespaces: the manifest names them one by one. */
+  private static void allowNamespaces(FailoverWorld in) throws IOException {
+    String names =
+        IntStream.rangeClosed(1, GROUPS)
+            .mapToObj(n -> "test-" + n)
+            .collect(Collectors.joining(", "));
+    String role =
+        Stream.of(Files.readString(Path.of("../deploy/rbac-workload.yaml")).split("\n---\n"))
+            .filter(document -> document.contains("[dr-test-isolated]"))
+            .findFirst()
+            .orElseThrow();
+    in.dr.apply(role.replace("[dr-test-isolated]", "[" + names + "]"));
+  }
 
-    private static String all(IntFunction<String> manifest) {
-        return IntStream.rangeClosed(1, GROUPS)
-                .mapToObj(manifest)
-                .collect(Collectors.joining("\n---\n"));
-    }
+  private static String all(IntFunction<String> manifest) {
+    return IntStream.rangeClosed(1, GROUPS)
+        .mapToObj(manifest)
+        .collect(Collectors.joining("\n---\n"));
+  }
 
-    private static String test(int group) {
-        return """
+  private static String test(int group) {
+    return """
         apiVersion: siterecovery.trilio.io/v1alpha1
         kind: TestFailover
         metadata:
@@ -116,6 +105,6 @@ class ManyTestFailoversE2E {
           testNamespace: test-%1$d
           cleanupPolicy: Automatic
         """
-                .formatted(group);
-    }
+        .formatted(group);
+  }
 }

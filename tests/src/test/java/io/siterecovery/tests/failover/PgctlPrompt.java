@@ -12,94 +12,94 @@ import java.util.List;
 /** pgctl as a process, configured for a test's world. */
 final class PgctlPrompt {
 
-    private final Path home;
+  private final Path home;
 
-    PgctlPrompt(EmbeddedWorld world) {
-        Path state = world.kubeconfig("cluster1").resolveSibling("");
-        try {
-            home = Files.createTempDirectory(state, "pgctl-");
-            for (String cluster : List.of("cluster1", "cluster2", "cluster3")) {
-                Files.copy(world.kubeconfig(cluster), home.resolve(cluster + ".kubeconfig"));
-            }
-            Files.writeString(
-                    home.resolve("config"),
-                    "PRIMARY_CLUSTER=cluster1\nDR_CLUSTER=cluster2\nQUORUM_CLUSTER=cluster3\n");
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+  PgctlPrompt(EmbeddedWorld world) {
+    Path state = world.kubeconfig("cluster1").resolveSibling("");
+    try {
+      home = Files.createTempDirectory(state, "pgctl-");
+      for (String cluster : List.of("cluster1", "cluster2", "cluster3")) {
+        Files.copy(world.kubeconfig(cluster), home.resolve(cluster + ".kubeconfig"));
+      }
+      Files.writeString(
+          home.resolve("config"),
+          "PRIMARY_CLUSTER=cluster1\nDR_CLUSTER=cluster2\nQUORUM_CLUSTER=cluster3\n");
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    /** Uses another credential for a cluster from now on. */
-    void logIn(String cluster, String kubeconfig) throws IOException {
-        Files.writeString(home.resolve(cluster + ".kubeconfig"), kubeconfig);
-    }
+  /** Uses another credential for a cluster from now on. */
+  void logIn(String cluster, String kubeconfig) throws IOException {
+    Files.writeString(home.resolve(cluster + ".kubeconfig"), kubeconfig);
+  }
 
-    /** Starts a command line, without the name of the program. */
-    Process start(String words) throws IOException {
-        // The launcher has a class cache, which a JVM on the class path of the tests cannot have.
-        List<String> command = new ArrayList<>(List.of("../bin/pgctl"));
-        command.addAll(List.of(words.split(" ", -1)));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("PGCTL_HOME", home.toString());
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return process;
-    }
+  /** Starts a command line, without the name of the program. */
+  Process start(String words) throws IOException {
+    // The launcher has a class cache, which a JVM on the class path of the tests cannot have.
+    List<String> command = new ArrayList<>(List.of("../bin/pgctl"));
+    command.addAll(List.of(words.split(" ", -1)));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("PGCTL_HOME", home.toString());
+    Process process = builder.start();
+    process.getOutputStream().close();
+    return process;
+  }
 
-    /** Types a command line, without the name of the program. */
-    Kubectl.Answer type(String words) {
-        try {
-            return answer(start(words));
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+  /** Types a command line, without the name of the program. */
+  Kubectl.Answer type(String words) {
+    try {
+      return answer(start(words));
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    /** Types it at a terminal with its output piped to {@code tee}, and answers yes. */
-    Kubectl.Answer confirm(String words) {
-        String line = "set -o pipefail; ../bin/pgctl %s 2>&1 | tee /dev/null".formatted(words);
-        ProcessBuilder builder =
-                new ProcessBuilder("script", "-qec", line, "/dev/null").redirectErrorStream(true);
-        builder.environment().put("PGCTL_HOME", home.toString());
-        builder.environment().put("SHELL", "/bin/bash");
-        try {
-            Process process = builder.start();
-            try (OutputStream keyboard = process.getOutputStream()) {
-                keyboard.write("y\n".getBytes(StandardCharsets.UTF_8));
-                keyboard.flush();
-                return answer(process);
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+  /** Types it at a terminal with its output piped to {@code tee}, and answers yes. */
+  Kubectl.Answer confirm(String words) {
+    String line = "set -o pipefail; ../bin/pgctl %s 2>&1 | tee /dev/null".formatted(words);
+    ProcessBuilder builder =
+        new ProcessBuilder("script", "-qec", line, "/dev/null").redirectErrorStream(true);
+    builder.environment().put("PGCTL_HOME", home.toString());
+    builder.environment().put("SHELL", "/bin/bash");
+    try {
+      Process process = builder.start();
+      try (OutputStream keyboard = process.getOutputStream()) {
+        keyboard.write("y\n".getBytes(StandardCharsets.UTF_8));
+        keyboard.flush();
+        return answer(process);
+      }
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    /** Runs lines of the documentation in a shell. */
-    Kubectl.Answer paste(Path directory, String lines) {
-        ProcessBuilder builder =
-                new ProcessBuilder("bash", "-ec", lines)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true);
-        builder.environment().put("PGCTL_HOME", home.toString());
-        builder.environment()
-                .put("PATH", Path.of("../bin").toAbsolutePath() + ":" + System.getenv("PATH"));
-        try {
-            return answer(builder.start());
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+  /** Runs lines of the documentation in a shell. */
+  Kubectl.Answer paste(Path directory, String lines) {
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-ec", lines)
+            .directory(directory.toFile())
+            .redirectErrorStream(true);
+    builder.environment().put("PGCTL_HOME", home.toString());
+    builder
+        .environment()
+        .put("PATH", Path.of("../bin").toAbsolutePath() + ":" + System.getenv("PATH"));
+    try {
+      return answer(builder.start());
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    private static Kubectl.Answer answer(Process process) {
-        try {
-            String text =
-                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new Kubectl.Answer(process.waitFor(), text);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+  private static Kubectl.Answer answer(Process process) {
+    try {
+      String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return new Kubectl.Answer(process.waitFor(), text);
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
     }
+  }
 }

@@ -20,139 +20,135 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A VM on ordinary disks is replicated by the DRBD Operator. Its guest never loses a write. */
 class ProtectionE2E {
 
-    private static final String[] STEPS = {
-        "get",
-        "protect",
+  private static final String[] STEPS = {
+    "get",
+    "protect",
+    "-n",
+    QUORUM,
+    "-w",
+    "-o",
+    "jsonpath={.metadata.name} {.status.step}{\"\\n\"}",
+    "-v=6"
+  };
+
+  private static final String TEST =
+      """
+      apiVersion: siterecovery.trilio.io/v1alpha1
+      kind: TestFailover
+      metadata:
+        name: validate-ledger
+        namespace: ledger
+      spec:
+        protectionGroupRef:
+          name: ledger
+        snapshotClassName: linstor-csi-snapshot-class
+      """;
+
+  @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
+
+  @Test
+  void no_write_is_lost_although_the_control_plane_dies_while_a_vm_is_stopped(FailoverWorld in) {
+    ProtectedVms vms = ProtectedVms.start(in, "web-server", "database");
+    in.quorum.apply(request("nobody"));
+    in.quorum.ok(
+        "wait", "--for=jsonpath={.status.phase}=Failed", "protect/protect-nobody", "-n", QUORUM);
+    assertThat(in.quorum.ok("get", "protect", "protect-nobody", "-n", QUORUM, "-o", "wide"))
+        .contains("VM nobody does not exist in namespace ledger on cluster1");
+
+    try (Kubectl.Printing steps = in.quorum.start(STEPS)) {
+      steps.until(".*watch=true.*200 OK.*", FailoverWorld.TIMEOUT);
+      in.quorum.apply(request("web-server") + "---\n" + alias(request("database")));
+      steps.until(".*CuttingOver", FailoverWorld.TIMEOUT);
+      FailoverWorld.signal("KILL", in.world.controlPlanePid());
+      vms.operator().silent(true);
+      vms.operator().silent(false);
+    }
+    for (String vm : List.of("web-server", "database")) {
+      vms.reaches(vm, "Protected");
+      assertThat(claim(in.primary, vm)).isEqualTo(vm + "-disk-drbd");
+    }
+    Kubectl.Answer again = new PgctlPrompt(in.world).type("protect web-server -n ledger");
+    assertThat(again.code()).as(again.text()).isZero();
+    assertThat(vms.lost()).isEmpty();
+
+    in.quorum.ok("delete", "protect", "protect-database", "-n", QUORUM, "--wait=false");
+    in.primary.apply(group(CANONICAL, NAMESPACE, "ledger", "web-server"));
+    healthy(in.primary, NAMESPACE, "ledger");
+    copiesHaveAllWrites(vms);
+    for (String target : List.of("cluster2", "cluster1")) {
+      in.quorum.apply(failover(CANONICAL, QUORUM, "to-" + target, "ledger", target));
+      completes(in.quorum, QUORUM, "to-" + target);
+    }
+
+    in.quorum.ok("wait", "--for=delete", "protect/protect-database", "-n", QUORUM);
+    assertThat(claim(in.primary, "database")).isEqualTo("database-disk");
+    assertThat(in.dr.ok("get", "drbdvolumes", "-n", NAMESPACE, "-o", "name"))
+        .contains("web-server-disk")
+        .doesNotContain("database-disk");
+    in.primary.ok(
+        "wait", "--for=jsonpath={.status.phase}=Running", "vmi/database", "-n", NAMESPACE);
+    assertThat(in.dr.ok("get", "pvc", "-n", NAMESPACE, "-o", "name"))
+        .contains("database-disk-backing")
+        .doesNotContain("database-disk-drbd");
+    assertThat(vms.writes().of("ledger/database")).isPositive();
+    assertThat(vms.lost()).isEmpty();
+  }
+
+  /** The storage of the other cluster takes a snapshot below DRBD; production goes on. */
+  private static void copiesHaveAllWrites(ProtectedVms vms) {
+    FailoverWorld in = vms.in();
+    String guest = vms.guest("web-server");
+    long before = vms.writes().of("ledger/web-server");
+    in.dr.apply(TEST);
+    in.dr.run(
+        "wait",
+        "--for=jsonpath={.status.result}",
+        "tfo/validate-ledger",
         "-n",
-        QUORUM,
-        "-w",
-        "-o",
-        "jsonpath={.metadata.name} {.status.step}{\"\\n\"}",
-        "-v=6"
-    };
+        NAMESPACE,
+        "--timeout=280s");
+    assertThat(in.dr.field("tfo", "validate-ledger", NAMESPACE, "{.status.phase}: {.status}"))
+        .startsWith("Succeeded:");
+    assertThat(vms.writes().of("dr-test-isolated/web-server")).isGreaterThanOrEqualTo(before);
+    assertThat(vms.guest("web-server")).isEqualTo(guest);
+    in.dr.ok("delete", "tfo", "validate-ledger", "-n", NAMESPACE, "--timeout=60s");
+    assertThat(in.dr.ok("get", "volumesnapshots,volumesnapshotcontents,pvc", "-A"))
+        .doesNotContain("tf-", "dr-test");
+  }
 
-    private static final String TEST =
-            """
-            apiVersion: siterecovery.trilio.io/v1alpha1
-            kind: TestFailover
-            metadata:
-              name: validate-ledger
-              namespace: ledger
-            spec:
-              protectionGroupRef:
-                name: ledger
-              snapshotClassName: linstor-csi-snapshot-class
-            """;
-
-    @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
-
-    @Test
-    void no_write_is_lost_although_the_control_plane_dies_while_a_vm_is_stopped(FailoverWorld in) {
-        ProtectedVms vms = ProtectedVms.start(in, "web-server", "database");
-        in.quorum.apply(request("nobody"));
-        in.quorum.ok(
-                "wait",
-                "--for=jsonpath={.status.phase}=Failed",
-                "protect/protect-nobody",
-                "-n",
-                QUORUM);
-        assertThat(in.quorum.ok("get", "protect", "protect-nobody", "-n", QUORUM, "-o", "wide"))
-                .contains("VM nobody does not exist in namespace ledger on cluster1");
-
-        try (Kubectl.Printing steps = in.quorum.start(STEPS)) {
-            steps.until(".*watch=true.*200 OK.*", FailoverWorld.TIMEOUT);
-            in.quorum.apply(request("web-server") + "---\n" + alias(request("database")));
-            steps.until(".*CuttingOver", FailoverWorld.TIMEOUT);
-            FailoverWorld.signal("KILL", in.world.controlPlanePid());
-            vms.operator().silent(true);
-            vms.operator().silent(false);
-        }
-        for (String vm : List.of("web-server", "database")) {
-            vms.reaches(vm, "Protected");
-            assertThat(claim(in.primary, vm)).isEqualTo(vm + "-disk-drbd");
-        }
-        Kubectl.Answer again = new PgctlPrompt(in.world).type("protect web-server -n ledger");
-        assertThat(again.code()).as(again.text()).isZero();
-        assertThat(vms.lost()).isEmpty();
-
-        in.quorum.ok("delete", "protect", "protect-database", "-n", QUORUM, "--wait=false");
-        in.primary.apply(group(CANONICAL, NAMESPACE, "ledger", "web-server"));
-        healthy(in.primary, NAMESPACE, "ledger");
-        copiesHaveAllWrites(vms);
-        for (String target : List.of("cluster2", "cluster1")) {
-            in.quorum.apply(failover(CANONICAL, QUORUM, "to-" + target, "ledger", target));
-            completes(in.quorum, QUORUM, "to-" + target);
-        }
-
-        in.quorum.ok("wait", "--for=delete", "protect/protect-database", "-n", QUORUM);
-        assertThat(claim(in.primary, "database")).isEqualTo("database-disk");
-        assertThat(in.dr.ok("get", "drbdvolumes", "-n", NAMESPACE, "-o", "name"))
-                .contains("web-server-disk")
-                .doesNotContain("database-disk");
-        in.primary.ok(
-                "wait", "--for=jsonpath={.status.phase}=Running", "vmi/database", "-n", NAMESPACE);
-        assertThat(in.dr.ok("get", "pvc", "-n", NAMESPACE, "-o", "name"))
-                .contains("database-disk-backing")
-                .doesNotContain("database-disk-drbd");
-        assertThat(vms.writes().of("ledger/database")).isPositive();
-        assertThat(vms.lost()).isEmpty();
+  /** Another vendor's operator, which knows only the contract of the last release. */
+  @Test
+  void volumes_of_an_operator_that_copies_keep_working_beside_ours(FailoverWorld in) {
+    ProtectedVms vms = ProtectedVms.start(in, "archive");
+    in.quorum.apply(ProtectionManifests.policy(QUORUM));
+    vms.operator().copying(true);
+    try {
+      vms.protect("archive");
+    } finally {
+      vms.operator().copying(false);
     }
+    vms.unprotect("archive");
+    assertThat(claim(in.primary, "archive")).isEqualTo("archive-disk-backing");
+    vms.runs(in.primary, "archive");
+    assertThat(vms.lost()).isEmpty();
+  }
 
-    /** The storage of the other cluster takes a snapshot below DRBD; production goes on. */
-    private static void copiesHaveAllWrites(ProtectedVms vms) {
-        FailoverWorld in = vms.in();
-        String guest = vms.guest("web-server");
-        long before = vms.writes().of("ledger/web-server");
-        in.dr.apply(TEST);
-        in.dr.run(
-                "wait",
-                "--for=jsonpath={.status.result}",
-                "tfo/validate-ledger",
-                "-n",
-                NAMESPACE,
-                "--timeout=280s");
-        assertThat(in.dr.field("tfo", "validate-ledger", NAMESPACE, "{.status.phase}: {.status}"))
-                .startsWith("Succeeded:");
-        assertThat(vms.writes().of("dr-test-isolated/web-server")).isGreaterThanOrEqualTo(before);
-        assertThat(vms.guest("web-server")).isEqualTo(guest);
-        in.dr.ok("delete", "tfo", "validate-ledger", "-n", NAMESPACE, "--timeout=60s");
-        assertThat(in.dr.ok("get", "volumesnapshots,volumesnapshotcontents,pvc", "-A"))
-                .doesNotContain("tf-", "dr-test");
-    }
-
-    /** Another vendor's operator, which knows only the contract of the last release. */
-    @Test
-    void volumes_of_an_operator_that_copies_keep_working_beside_ours(FailoverWorld in) {
-        ProtectedVms vms = ProtectedVms.start(in, "archive");
-        in.quorum.apply(ProtectionManifests.policy(QUORUM));
-        vms.operator().copying(true);
-        try {
-            vms.protect("archive");
-        } finally {
-            vms.operator().copying(false);
-        }
-        vms.unprotect("archive");
-        assertThat(claim(in.primary, "archive")).isEqualTo("archive-disk-backing");
-        vms.runs(in.primary, "archive");
-        assertThat(vms.lost()).isEmpty();
-    }
-
-    /** The status names the missing space, and the VM continues. */
-    @Test
-    void a_full_storage_pool_is_named_and_the_copy_goes_on_when_it_has_room(FailoverWorld in) {
-        ProtectedVms vms = ProtectedVms.start(in, "wiki");
-        String guest = vms.guest("wiki");
-        vms.operator().noSpace("cluster2", true);
-        in.quorum.apply(request("wiki"));
-        vms.reaches("wiki", "Failed");
-        assertThat(vms.message("wiki"))
-                .contains("DRBDVolume wiki-disk on cluster2: no space left")
-                .contains("freeing space", "The VM is not affected");
-        assertThat(vms.guest("wiki")).isEqualTo(guest);
-        String best = in.dr.field("dv", "wiki-disk", NAMESPACE, "{.spec.nodes[0]}");
-        vms.operator().noSpace("cluster2", false);
-        vms.reaches("wiki", "Protected");
-        assertThat(in.dr.field("dv", "wiki-disk", NAMESPACE, "{.status.nodeName}")).isEqualTo(best);
-        assertThat(vms.lost()).isEmpty();
-    }
+  /** The status names the missing space, and the VM continues. */
+  @Test
+  void a_full_storage_pool_is_named_and_the_copy_goes_on_when_it_has_room(FailoverWorld in) {
+    ProtectedVms vms = ProtectedVms.start(in, "wiki");
+    String guest = vms.guest("wiki");
+    vms.operator().noSpace("cluster2", true);
+    in.quorum.apply(request("wiki"));
+    vms.reaches("wiki", "Failed");
+    assertThat(vms.message("wiki"))
+        .contains("DRBDVolume wiki-disk on cluster2: no space left")
+        .contains("freeing space", "The VM is not affected");
+    assertThat(vms.guest("wiki")).isEqualTo(guest);
+    String best = in.dr.field("dv", "wiki-disk", NAMESPACE, "{.spec.nodes[0]}");
+    vms.operator().noSpace("cluster2", false);
+    vms.reaches("wiki", "Protected");
+    assertThat(in.dr.field("dv", "wiki-disk", NAMESPACE, "{.status.nodeName}")).isEqualTo(best);
+    assertThat(vms.lost()).isEmpty();
+  }
 }

@@ -32,260 +32,239 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class ReleasedWorldE2E {
 
-    private static final Path RECORDED = Path.of("src/test/resources/released/world");
-    private static final String NAMESPACE = "production";
-    private static final String STATE = "jsonpath={.status.state}";
-    private static final List<String> VMS =
-            List.of(
-                    "group-1-vm-1",
-                    "group-1-vm-2",
-                    "database-primary",
-                    "app-server-1",
-                    "app-server-2");
+  private static final Path RECORDED = Path.of("src/test/resources/released/world");
+  private static final String NAMESPACE = "production";
+  private static final String STATE = "jsonpath={.status.state}";
+  private static final List<String> VMS =
+      List.of("group-1-vm-1", "group-1-vm-2", "database-primary", "app-server-1", "app-server-2");
 
-    /** Each is a group, and a stage of a plan whose run waits for an approval between the two. */
-    private static final List<String> IN_PLAN = List.of("web-vm-1", "web-vm-2");
+  /** Each is a group, and a stage of a plan whose run waits for an approval between the two. */
+  private static final List<String> IN_PLAN = List.of("web-vm-1", "web-vm-2");
 
-    private static final List<String> ALL_VMS =
-            Stream.concat(VMS.stream(), IN_PLAN.stream()).toList();
+  private static final List<String> ALL_VMS =
+      Stream.concat(VMS.stream(), IN_PLAN.stream()).toList();
 
-    @RegisterExtension
-    static final SharedWorld<FailoverWorld> WORLD =
-            Worlds.quickstart()
-                    .requiring(vmsFor(NAMESPACE, "moved", "group-1-vm-1", "group-1-vm-2"))
-                    .requiring(vmsFor(NAMESPACE, "steady", "database-primary"))
-                    .requiring(vmsFor(NAMESPACE, "moving", "app-server-1", "app-server-2"));
+  @RegisterExtension
+  static final SharedWorld<FailoverWorld> WORLD =
+      Worlds.quickstart()
+          .requiring(vmsFor(NAMESPACE, "moved", "group-1-vm-1", "group-1-vm-2"))
+          .requiring(vmsFor(NAMESPACE, "steady", "database-primary"))
+          .requiring(vmsFor(NAMESPACE, "moving", "app-server-1", "app-server-2"));
 
-    @Test
-    void is_taken_over_as_it_is() throws IOException {
-        // All recordings have the same names, so this one needs a world of its own.
-        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
-            takesOver(own, RECORDED, ALL_VMS);
-            finishesTheRun(own);
-        }
+  @Test
+  void is_taken_over_as_it_is() throws IOException {
+    // All recordings have the same names, so this one needs a world of its own.
+    try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+      takesOver(own, RECORDED, ALL_VMS);
+      finishesTheRun(own);
     }
+  }
 
-    @Test
-    @Tag("lengthy")
-    void is_taken_over_from_format_8_too() throws IOException {
-        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
-            takesOver(own, RECORDED.resolveSibling("world-format-8"), VMS);
-            optsIn(own);
-        }
+  @Test
+  @Tag("lengthy")
+  void is_taken_over_from_format_8_too() throws IOException {
+    try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+      takesOver(own, RECORDED.resolveSibling("world-format-8"), VMS);
+      optsIn(own);
     }
+  }
 
-    @Test
-    void is_taken_over_from_the_first_format_too(FailoverWorld in) throws IOException {
-        takesOver(in, RECORDED.resolveSibling("world-format-1"), VMS);
+  @Test
+  void is_taken_over_from_the_first_format_too(FailoverWorld in) throws IOException {
+    takesOver(in, RECORDED.resolveSibling("world-format-1"), VMS);
+  }
+
+  /** A run of format 9 goes on with its held group, and the objects get the fields of format 10. */
+  private static void finishesTheRun(FailoverWorld in) {
+    PlanRuns runs = new PlanRuns(in.quorum);
+    in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
+    runs.bind("approver", "bob");
+    assertThat(FailoverWorld.phase(in.dr, NAMESPACE, "web-vm-2")).isEmpty();
+
+    runs.decide("bob", "waiting", "check", 1, "Approve");
+
+    assertThat(runs.end("waiting")).startsWith("Completed");
+    IN_PLAN.forEach(vm -> runs(in.dr, vm));
+    assertThat(
+            runs.field(
+                    "waiting",
+                    "{.status.reportVersion} {.status.outcomes[*].virtualMachines[*].name}")
+                .split(" ", -1))
+        .containsExactlyInAnyOrder("2", "web-vm-1", "web-vm-2");
+    assertThat(runs.field("checked", "{.status.state} {.status.reportVersion}").strip())
+        .isEqualTo("Completed");
+    NetworkSetup.eventually(
+        () ->
+            in.dr.field("pg", "web-vm-2", NAMESPACE, "{.status.planStage} {.metadata.annotations}"),
+        "\"position\":2",
+        "tier=second");
+    NetworkSetup.eventually(
+        () -> in.primary.ok("get", "ns", NAMESPACE, "-o", "jsonpath={.metadata.annotations}"),
+        "released-boots",
+        "database-primary");
+    assertThat(in.world.drbd().doubleUses()).isEmpty();
+  }
+
+  /** A group of format 8 gets the fields that format 9 added. That is no conflict with its copy. */
+  private static void optsIn(FailoverWorld in) {
+    List.of(in.primary, in.dr).forEach(site -> NetworkSetup.grant(site, "network"));
+    in.primary.apply(
+        """
+        apiVersion: v1
+        kind: Service
+        metadata: {name: db, namespace: production}
+        spec: {selector: {kubevirt.io/vm: database-primary}, ports: [{port: 5432}]}
+        """);
+    in.primary.ok("label", "vm", "web-vm-1", "tier=steady", "-n", NAMESPACE);
+    in.primary.ok(
+        "patch",
+        "pg",
+        "steady",
+        "-n",
+        NAMESPACE,
+        "--type=merge",
+        "-p",
+        "{'spec':{'include':['Services'],'selector':{'matchLabels':{'tier':'steady'}}}}"
+            .replace('\'', '"'));
+
+    NetworkSetup.eventually(
+        () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec}"),
+        "database-primary",
+        "web-vm-1",
+        "Services");
+    NetworkSetup.eventually(
+        () -> in.dr.field("service", "db", NAMESPACE, "{.spec.selector}"), "database-primary");
+    NetworkSetup.condition(in.primary, NAMESPACE, "steady", "Reachable", "Services have endpoints");
+    NetworkSetup.condition(in.primary, NAMESPACE, "steady", "ReadyForFailover", "Ready:");
+    assertThat(in.world.drbd().doubleUses()).isEmpty();
+  }
+
+  private static void takesOver(FailoverWorld in, Path recorded, List<String> vms)
+      throws IOException {
+    in.world.controlPlane().kill();
+    RecordedWorld.load(in, recorded, vms);
+    Map<String, String> running = new LinkedHashMap<>();
+    for (String vm : List.of("group-1-vm-1", "group-1-vm-2")) {
+      running.put(vm, runs(in.dr, vm));
     }
+    running.put("database-primary", runs(in.primary, "database-primary"));
+    JsonNode moved = ownership(in, "moved");
+    JsonNode steady = ownership(in, "steady");
+    JsonNode done = json(in.primary, "failover", "done");
 
-    /**
-     * A run of format 9 goes on with its held group, and the objects get the fields of format 10.
-     */
-    private static void finishesTheRun(FailoverWorld in) {
-        PlanRuns runs = new PlanRuns(in.quorum);
-        in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
-        runs.bind("approver", "bob");
-        assertThat(FailoverWorld.phase(in.dr, NAMESPACE, "web-vm-2")).isEmpty();
+    in.world.controlPlane().revive();
 
-        runs.decide("bob", "waiting", "check", 1, "Approve");
-
-        assertThat(runs.end("waiting")).startsWith("Completed");
-        IN_PLAN.forEach(vm -> runs(in.dr, vm));
-        assertThat(
-                        runs.field(
-                                        "waiting",
-                                        "{.status.reportVersion} {.status.outcomes[*].virtualMachines[*].name}")
-                                .split(" ", -1))
-                .containsExactlyInAnyOrder("2", "web-vm-1", "web-vm-2");
-        assertThat(runs.field("checked", "{.status.state} {.status.reportVersion}").strip())
-                .isEqualTo("Completed");
-        NetworkSetup.eventually(
-                () ->
-                        in.dr.field(
-                                "pg",
-                                "web-vm-2",
-                                NAMESPACE,
-                                "{.status.planStage} {.metadata.annotations}"),
-                "\"position\":2",
-                "tier=second");
-        NetworkSetup.eventually(
-                () ->
-                        in.primary.ok(
-                                "get", "ns", NAMESPACE, "-o", "jsonpath={.metadata.annotations}"),
-                "released-boots",
-                "database-primary");
-        assertThat(in.world.drbd().doubleUses()).isEmpty();
+    completes(in.primary, NAMESPACE, "interrupted");
+    assertThat(ownership(in, "moving").at("/spec/holder/at").asText()).isEqualTo("cluster2");
+    String[] alias = {"get", "drfo", "interrupted", "-n", NAMESPACE, "-o", STATE};
+    await().atMost(FailoverWorld.TIMEOUT).until(() -> in.primary.ok(alias), "Completed"::equals);
+    for (String name : List.of("moved", "moving")) {
+      healthy(in.dr, NAMESPACE, name);
     }
-
-    /**
-     * A group of format 8 gets the fields that format 9 added. That is no conflict with its copy.
-     */
-    private static void optsIn(FailoverWorld in) {
-        List.of(in.primary, in.dr).forEach(site -> NetworkSetup.grant(site, "network"));
-        in.primary.apply(
-                """
-                apiVersion: v1
-                kind: Service
-                metadata: {name: db, namespace: production}
-                spec: {selector: {kubevirt.io/vm: database-primary}, ports: [{port: 5432}]}
-                """);
-        in.primary.ok("label", "vm", "web-vm-1", "tier=steady", "-n", NAMESPACE);
-        in.primary.ok(
-                "patch",
-                "pg",
-                "steady",
-                "-n",
-                NAMESPACE,
-                "--type=merge",
-                "-p",
-                "{'spec':{'include':['Services'],'selector':{'matchLabels':{'tier':'steady'}}}}"
-                        .replace('\'', '"'));
-
-        NetworkSetup.eventually(
-                () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec}"),
-                "database-primary",
-                "web-vm-1",
-                "Services");
-        NetworkSetup.eventually(
-                () -> in.dr.field("service", "db", NAMESPACE, "{.spec.selector}"),
-                "database-primary");
-        NetworkSetup.condition(
-                in.primary, NAMESPACE, "steady", "Reachable", "Services have endpoints");
-        NetworkSetup.condition(in.primary, NAMESPACE, "steady", "ReadyForFailover", "Ready:");
-        assertThat(in.world.drbd().doubleUses()).isEmpty();
+    healthy(in.primary, NAMESPACE, "steady");
+    for (String field : List.of("holder", "epoch", "history")) {
+      assertThat(ownership(in, "moved").path("spec").path(field))
+          .isEqualTo(moved.path("spec").path(field));
+      assertThat(ownership(in, "steady").path("spec").path(field))
+          .isEqualTo(steady.path("spec").path(field));
     }
+    assertThat(json(in.primary, "failover", "done").path("status")).isEqualTo(done.path("status"));
+    running.forEach(
+        (vm, uid) ->
+            assertThat(runs(vm.startsWith("group") ? in.dr : in.primary, vm))
+                .as("%s was not started anew", vm)
+                .isEqualTo(uid));
 
-    private static void takesOver(FailoverWorld in, Path recorded, List<String> vms)
-            throws IOException {
-        in.world.controlPlane().kill();
-        RecordedWorld.load(in, recorded, vms);
-        Map<String, String> running = new LinkedHashMap<>();
-        for (String vm : List.of("group-1-vm-1", "group-1-vm-2")) {
-            running.put(vm, runs(in.dr, vm));
-        }
-        running.put("database-primary", runs(in.primary, "database-primary"));
-        JsonNode moved = ownership(in, "moved");
-        JsonNode steady = ownership(in, "steady");
-        JsonNode done = json(in.primary, "failover", "done");
+    in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
+    completes(in.dr, NAMESPACE, "back");
+    assertThat(ownership(in, "moved").at("/spec/epoch").asLong())
+        .isGreaterThan(moved.at("/spec/epoch").asLong());
+    assertThat(ownership(in, "moved").at("/spec/history").size()).isEqualTo(2);
+  }
 
-        in.world.controlPlane().revive();
+  /** Waits until the VM runs. Returns the uid of its VMI. */
+  private static String runs(Kubectl cluster, String vm) {
+    await()
+        .atMost(FailoverWorld.TIMEOUT)
+        .until(() -> FailoverWorld.phase(cluster, NAMESPACE, vm).equals("Running"));
+    return json(cluster, "vmi", vm).at("/metadata/uid").asText();
+  }
 
-        completes(in.primary, NAMESPACE, "interrupted");
-        assertThat(ownership(in, "moving").at("/spec/holder/at").asText()).isEqualTo("cluster2");
-        String[] alias = {"get", "drfo", "interrupted", "-n", NAMESPACE, "-o", STATE};
-        await().atMost(FailoverWorld.TIMEOUT)
-                .until(() -> in.primary.ok(alias), "Completed"::equals);
-        for (String name : List.of("moved", "moving")) {
-            healthy(in.dr, NAMESPACE, name);
-        }
-        healthy(in.primary, NAMESPACE, "steady");
-        for (String field : List.of("holder", "epoch", "history")) {
-            assertThat(ownership(in, "moved").path("spec").path(field))
-                    .isEqualTo(moved.path("spec").path(field));
-            assertThat(ownership(in, "steady").path("spec").path(field))
-                    .isEqualTo(steady.path("spec").path(field));
-        }
-        assertThat(json(in.primary, "failover", "done").path("status"))
-                .isEqualTo(done.path("status"));
-        running.forEach(
-                (vm, uid) ->
-                        assertThat(runs(vm.startsWith("group") ? in.dr : in.primary, vm))
-                                .as("%s was not started anew", vm)
-                                .isEqualTo(uid));
+  private static JsonNode ownership(FailoverWorld in, String group) {
+    return tree(in.quorum.ok("get", "own", "production." + group, "-n", "dr-prod", "-o", "json"));
+  }
 
-        in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
-        completes(in.dr, NAMESPACE, "back");
-        assertThat(ownership(in, "moved").at("/spec/epoch").asLong())
-                .isGreaterThan(moved.at("/spec/epoch").asLong());
-        assertThat(ownership(in, "moved").at("/spec/history").size()).isEqualTo(2);
+  private static JsonNode json(Kubectl cluster, String kind, String name) {
+    return tree(cluster.ok("get", kind, name, "-n", NAMESPACE, "-o", "json"));
+  }
+
+  private static JsonNode tree(String json) {
+    try {
+      return new ObjectMapper().readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /** Waits until the VM runs. Returns the uid of its VMI. */
-    private static String runs(Kubectl cluster, String vm) {
-        await().atMost(FailoverWorld.TIMEOUT)
-                .until(() -> FailoverWorld.phase(cluster, NAMESPACE, vm).equals("Running"));
-        return json(cluster, "vmi", vm).at("/metadata/uid").asText();
+  /** Records a world with a group that has moved, one that never did, and one that is moving. */
+  @Test
+  @EnabledIfSystemProperty(named = "released.write", matches = "true")
+  void is_recorded() throws IOException {
+    try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+      record(own);
     }
+  }
 
-    private static JsonNode ownership(FailoverWorld in, String group) {
-        return tree(
-                in.quorum.ok("get", "own", "production." + group, "-n", "dr-prod", "-o", "json"));
+  private static void record(FailoverWorld in) throws IOException {
+    in.primary.apply(group(CANONICAL, NAMESPACE, "moved", "group-1-vm-1", "group-1-vm-2"));
+    in.primary.apply(group(CANONICAL, NAMESPACE, "steady", "database-primary"));
+    in.primary.apply(group(ALIAS, NAMESPACE, "moving", "app-server-1", "app-server-2"));
+    for (String name : new String[] {"moved", "steady", "moving"}) {
+      healthy(in.primary, NAMESPACE, name);
     }
+    in.primary.apply(failover(CANONICAL, NAMESPACE, "done", "moved", "cluster2"));
+    completes(in.primary, NAMESPACE, "done");
+    healthy(in.dr, NAMESPACE, "moved");
+    in.primary.apply(failover(CANONICAL, NAMESPACE, "refused", "steady", "cluster9"));
+    FailoverWorld.refusal(in.primary, NAMESPACE, "refused");
+    startRun(in);
+    in.primary.ok(
+        "annotate", "vmi", "app-server-1", "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
+    in.at(
+        "StoppingVMs",
+        "cluster1." + NAMESPACE + ".interrupted",
+        () -> in.primary.apply(failover(ALIAS, NAMESPACE, "interrupted", "moving", "cluster2")),
+        () -> in.world.controlPlane().kill());
+    RecordedWorld.record(in, RECORDED, ALL_VMS);
+    in.world.controlPlane().revive();
+  }
 
-    private static JsonNode json(Kubectl cluster, String kind, String name) {
-        return tree(cluster.ok("get", kind, name, "-n", NAMESPACE, "-o", "json"));
+  private static void startRun(FailoverWorld in) {
+    for (String vm : IN_PLAN) {
+      in.primary.apply(group(CANONICAL, NAMESPACE, vm, vm));
+      healthy(in.primary, NAMESPACE, vm);
     }
-
-    private static JsonNode tree(String json) {
-        try {
-            return new ObjectMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Records a world with a group that has moved, one that never did, and one that is moving. */
-    @Test
-    @EnabledIfSystemProperty(named = "released.write", matches = "true")
-    void is_recorded() throws IOException {
-        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
-            record(own);
-        }
-    }
-
-    private static void record(FailoverWorld in) throws IOException {
-        in.primary.apply(group(CANONICAL, NAMESPACE, "moved", "group-1-vm-1", "group-1-vm-2"));
-        in.primary.apply(group(CANONICAL, NAMESPACE, "steady", "database-primary"));
-        in.primary.apply(group(ALIAS, NAMESPACE, "moving", "app-server-1", "app-server-2"));
-        for (String name : new String[] {"moved", "steady", "moving"}) {
-            healthy(in.primary, NAMESPACE, name);
-        }
-        in.primary.apply(failover(CANONICAL, NAMESPACE, "done", "moved", "cluster2"));
-        completes(in.primary, NAMESPACE, "done");
-        healthy(in.dr, NAMESPACE, "moved");
-        in.primary.apply(failover(CANONICAL, NAMESPACE, "refused", "steady", "cluster9"));
-        FailoverWorld.refusal(in.primary, NAMESPACE, "refused");
-        startRun(in);
-        in.primary.ok(
-                "annotate", "vmi", "app-server-1", "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
-        in.at(
-                "StoppingVMs",
-                "cluster1." + NAMESPACE + ".interrupted",
-                () ->
-                        in.primary.apply(
-                                failover(ALIAS, NAMESPACE, "interrupted", "moving", "cluster2")),
-                () -> in.world.controlPlane().kill());
-        RecordedWorld.record(in, RECORDED, ALL_VMS);
-        in.world.controlPlane().revive();
-    }
-
-    private static void startRun(FailoverWorld in) {
-        for (String vm : IN_PLAN) {
-            in.primary.apply(group(CANONICAL, NAMESPACE, vm, vm));
-            healthy(in.primary, NAMESPACE, vm);
-        }
-        in.primary.ok("label", "pg", "web-vm-2", "tier=second", "-n", NAMESPACE);
-        in.quorum.apply(
-                """
-                apiVersion: siterecovery.trilio.io/v1alpha1
-                kind: RecoveryPlan
-                metadata: {name: web, namespace: dr-prod}
-                spec:
-                  stages:
-                    - name: first
-                      groups: [{namespace: production, name: web-vm-1}]
-                      after: [{name: check, approval: {users: [bob]}}]
-                    - name: second
-                      selector: {namespaces: [production], matchLabels: {tier: second}}
-                """);
-        PlanRuns runs = new PlanRuns(in.quorum);
-        in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
-        runs.bind("operator", "alice");
-        runs.waitFor("recoveryplan/web", "{.status.groupCount}", "2");
-        runs.start("checked", "plan: web, type: planned, targetCluster: dr, dryRun: true");
-        assertThat(runs.end("checked")).startsWith("Completed");
-        runs.start("waiting", "plan: web, type: planned, targetCluster: dr");
-        runs.waitFor("recoveryrun/waiting", "{.status.phase}", "Waiting");
-    }
+    in.primary.ok("label", "pg", "web-vm-2", "tier=second", "-n", NAMESPACE);
+    in.quorum.apply(
+        """
+        apiVersion: siterecovery.trilio.io/v1alpha1
+        kind: RecoveryPlan
+        metadata: {name: web, namespace: dr-prod}
+        spec:
+          stages:
+            - name: first
+              groups: [{namespace: production, name: web-vm-1}]
+              after: [{name: check, approval: {users: [bob]}}]
+            - name: second
+              selector: {namespaces: [production], matchLabels: {tier: second}}
+        """);
+    PlanRuns runs = new PlanRuns(in.quorum);
+    in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
+    runs.bind("operator", "alice");
+    runs.waitFor("recoveryplan/web", "{.status.groupCount}", "2");
+    runs.start("checked", "plan: web, type: planned, targetCluster: dr, dryRun: true");
+    assertThat(runs.end("checked")).startsWith("Completed");
+    runs.start("waiting", "plan: web, type: planned, targetCluster: dr");
+    runs.waitFor("recoveryrun/waiting", "{.status.phase}", "Waiting");
+  }
 }

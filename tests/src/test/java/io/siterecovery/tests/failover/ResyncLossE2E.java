@@ -11,35 +11,34 @@ import org.junit.jupiter.api.Test;
 /** The active site is lost while the other one is still being resynced. */
 @Tag("lengthy")
 class ResyncLossE2E {
-    private static final String VM = "tiebreaker-primary";
+  private static final String VM = "tiebreaker-primary";
 
-    @Test
-    void the_inconsistent_disk_is_named_and_force_does_not_start_its_vm() {
-        try (SiteDrill drill = new SiteDrill(List.of(VM))) {
-            FailoverWorld in = drill.in;
-            PgctlPrompt pgctl = new PgctlPrompt(in.world);
-            drill.protect();
-            drill.drbd.resyncRate(1);
-            in.world.powerOff("cluster2");
-            awaitStatus(in.primary, "{.status.dataAtRisk.bytes}", "[1-9]\\d+");
-            in.world.powerOn("cluster2");
-            awaitStatus(in.dr, "{.status.virtualMachines[0].volumes[0].localDisk}", "Inconsistent");
-            in.world.powerOff("cluster1");
+  @Test
+  void the_inconsistent_disk_is_named_and_force_does_not_start_its_vm() {
+    try (SiteDrill drill = new SiteDrill(List.of(VM))) {
+      FailoverWorld in = drill.in;
+      PgctlPrompt pgctl = new PgctlPrompt(in.world);
+      drill.protect();
+      drill.drbd.resyncRate(1);
+      in.world.powerOff("cluster2");
+      awaitStatus(in.primary, "{.status.dataAtRisk.bytes}", "[1-9]\\d+");
+      in.world.powerOn("cluster2");
+      awaitStatus(in.dr, "{.status.virtualMachines[0].volumes[0].localDisk}", "Inconsistent");
+      in.world.powerOff("cluster1");
 
-            eventually(
-                    () ->
-                            assertThat(pgctl.type("status").text())
-                                    .contains("cluster1 is down", VM + "-disk is Inconsistent"));
-            Kubectl.Answer forced =
-                    pgctl.type(
-                            "failover --all --from cluster1 --emergency --force --yes --accept-loss");
-            assertThat(forced.text()).contains(VM + "-disk", "Inconsistent");
-            assertThat(forced.code()).isNotZero();
-            assertThat(SiteDrill.running(in.dr)).isEmpty();
-        }
+      eventually(
+          () ->
+              assertThat(pgctl.type("status").text())
+                  .contains("cluster1 is down", VM + "-disk is Inconsistent"));
+      Kubectl.Answer forced =
+          pgctl.type("failover --all --from cluster1 --emergency --force --yes --accept-loss");
+      assertThat(forced.text()).contains(VM + "-disk", "Inconsistent");
+      assertThat(forced.code()).isNotZero();
+      assertThat(SiteDrill.running(in.dr)).isEmpty();
     }
+  }
 
-    private static void awaitStatus(Kubectl site, String path, String pattern) {
-        eventually(() -> assertThat(site.field("pg", VM, NAMESPACE, path)).matches(pattern));
-    }
+  private static void awaitStatus(Kubectl site, String path, String pattern) {
+    eventually(() -> assertThat(site.field("pg", VM, NAMESPACE, path)).matches(pattern));
+  }
 }

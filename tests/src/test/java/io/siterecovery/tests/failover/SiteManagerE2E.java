@@ -12,26 +12,26 @@ import org.junit.jupiter.api.Test;
 @Tag("lengthy")
 class SiteManagerE2E {
 
-    @Test
-    @Tag("full")
-    void the_console_shows_the_true_state_and_accepts_requests() throws Exception {
-        run("urls", "viewer", "cancel", "silence", "clock", "text");
-    }
+  @Test
+  @Tag("full")
+  void the_console_shows_the_true_state_and_accepts_requests() throws Exception {
+    run("urls", "viewer", "cancel", "silence", "clock", "text");
+  }
 
-    @Test
-    @Tag("full")
-    void seven_tabs_a_proxy_and_an_expired_token() throws Exception {
-        run("tabs", "proxy", "expiry");
-    }
+  @Test
+  @Tag("full")
+  void seven_tabs_a_proxy_and_an_expired_token() throws Exception {
+    run("tabs", "proxy", "expiry");
+  }
 
-    @Test
-    void a_partial_recovery_is_never_green() throws Exception {
-        run("partial");
-    }
+  @Test
+  void a_partial_recovery_is_never_green() throws Exception {
+    run("partial");
+  }
 
-    private static void run(String... scenarios) throws Exception {
-        assumeThat(SiteManagerPage.missing()).isEmpty();
-        assumeThat(SiteManagerPage.program("openssl")).as("openssl").isNotEmpty();
-        SiteManagerPage.alone(scenarios);
-    }
+  private static void run(String... scenarios) throws Exception {
+    assumeThat(SiteManagerPage.missing()).isEmpty();
+    assumeThat(SiteManagerPage.program("openssl")).as("openssl").isNotEmpty();
+    SiteManagerPage.alone(scenarios);
+  }
 }

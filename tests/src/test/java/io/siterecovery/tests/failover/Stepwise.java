@@ -41,67 +41,61 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 @ExtendWith(Stepwise.Progress.class)
 public @interface Stepwise {
 
-    /** JUnit creates one for each class. */
-    final class Progress implements ExecutionCondition, BeforeEachCallback, TestWatcher {
+  /** JUnit creates one for each class. */
+  final class Progress implements ExecutionCondition, BeforeEachCallback, TestWatcher {
 
-        private final Set<Method> started = new HashSet<>();
-        private @Nullable String failed;
+    private final Set<Method> started = new HashSet<>();
+    private @Nullable String failed;
 
-        @Override
-        public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            return failed == null
-                    ? ConditionEvaluationResult.enabled("no step has failed")
-                    : ConditionEvaluationResult.disabled("the earlier step " + failed + " failed");
-        }
-
-        @Override
-        public void beforeEach(ExtensionContext context) {
-            Method selected = context.getRequiredTestMethod();
-            started.add(selected);
-            List<Method> earlier =
-                    methods(context, Test.class).stream()
-                            .filter(step -> position(step) < position(selected))
-                            .filter(step -> step.getAnnotationsByType(Tag.class).length == 0)
-                            .sorted(Comparator.comparingInt(Progress::position))
-                            .toList();
-            for (Method step : earlier) {
-                if (started.add(step)) {
-                    run(step, context);
-                }
-            }
-        }
-
-        @Override
-        public void testFailed(ExtensionContext context, @Nullable Throwable cause) {
-            failed = context.getDisplayName();
-        }
-
-        private static void run(Method step, ExtensionContext context) {
-            System.out.printf("Running the earlier step %s first%n", step.getName());
-            Stream.of(
-                            methods(context, BeforeEach.class),
-                            List.of(step),
-                            methods(context, AfterEach.class))
-                    .flatMap(List::stream)
-                    .forEach(
-                            method ->
-                                    context.getExecutableInvoker()
-                                            .invoke(method, context.getRequiredTestInstance()));
-        }
-
-        private static int position(Method step) {
-            return AnnotationSupport.findAnnotation(step, Order.class)
-                    .orElseThrow(
-                            () ->
-                                    new IllegalStateException(
-                                            "add @Order to the step " + step.getName()))
-                    .value();
-        }
-
-        private static List<Method> methods(
-                ExtensionContext context, Class<? extends Annotation> annotation) {
-            return AnnotationSupport.findAnnotatedMethods(
-                    context.getRequiredTestClass(), annotation, HierarchyTraversalMode.TOP_DOWN);
-        }
+    @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+      return failed == null
+          ? ConditionEvaluationResult.enabled("no step has failed")
+          : ConditionEvaluationResult.disabled("the earlier step " + failed + " failed");
     }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+      Method selected = context.getRequiredTestMethod();
+      started.add(selected);
+      List<Method> earlier =
+          methods(context, Test.class).stream()
+              .filter(step -> position(step) < position(selected))
+              .filter(step -> step.getAnnotationsByType(Tag.class).length == 0)
+              .sorted(Comparator.comparingInt(Progress::position))
+              .toList();
+      for (Method step : earlier) {
+        if (started.add(step)) {
+          run(step, context);
+        }
+      }
+    }
+
+    @Override
+    public void testFailed(ExtensionContext context, @Nullable Throwable cause) {
+      failed = context.getDisplayName();
+    }
+
+    private static void run(Method step, ExtensionContext context) {
+      System.out.printf("Running the earlier step %s first%n", step.getName());
+      Stream.of(
+              methods(context, BeforeEach.class), List.of(step), methods(context, AfterEach.class))
+          .flatMap(List::stream)
+          .forEach(
+              method ->
+                  context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance()));
+    }
+
+    private static int position(Method step) {
+      return AnnotationSupport.findAnnotation(step, Order.class)
+          .orElseThrow(() -> new IllegalStateException("add @Order to the step " + step.getName()))
+          .value();
+    }
+
+    private static List<Method> methods(
+        ExtensionContext context, Class<? extends Annotation> annotation) {
+      return AnnotationSupport.findAnnotatedMethods(
+          context.getRequiredTestClass(), annotation, HierarchyTraversalMode.TOP_DOWN);
+    }
+  }
 }

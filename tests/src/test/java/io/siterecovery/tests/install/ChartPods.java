@@ -53,331 +53,328 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class ChartPods implements AutoCloseable {
 
-    /** A deadline for failures only, so it suits the slowest machine. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  /** A deadline for failures only, so it suits the slowest machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private static final AtomicInteger ADDRESSES = new AtomicInteger(1);
+  private static final AtomicInteger ADDRESSES = new AtomicInteger(1);
 
-    /** On loopback, and another one for each run of the tests. */
-    private static final String NETWORK =
-            "127.%d.%d."
-                    .formatted(
-                            ThreadLocalRandom.current().nextInt(1, 255),
-                            ThreadLocalRandom.current().nextInt(1, 255));
+  /** On loopback, and another one for each run of the tests. */
+  private static final String NETWORK =
+      "127.%d.%d."
+          .formatted(
+              ThreadLocalRandom.current().nextInt(1, 255),
+              ThreadLocalRandom.current().nextInt(1, 255));
 
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    /** The files and devices of a node that its pods see besides their image. */
-    interface Devices {
-        List<String> mounts(String node) throws IOException;
-    }
+  /** The files and devices of a node that its pods see besides their image. */
+  interface Devices {
+    List<String> mounts(String node) throws IOException;
+  }
 
-    private record Running(Pod pod, String template, Process process) {}
+  private record Running(Pod pod, String template, Process process) {}
 
-    private final KubernetesClient client;
-    private final TestCluster server;
-    private final Podman podman;
-    private final Path dir;
-    private final Devices devices;
+  private final KubernetesClient client;
+  private final TestCluster server;
+  private final Podman podman;
+  private final Path dir;
+  private final Devices devices;
 
-    /** One task at a time for each object, so that none is started twice. */
-    private final Map<String, ExecutorService> workers = new HashMap<>();
+  /** One task at a time for each object, so that none is started twice. */
+  private final Map<String, ExecutorService> workers = new HashMap<>();
 
-    private final Map<String, List<Running>> pods = new HashMap<>();
+  private final Map<String, List<Running>> pods = new HashMap<>();
 
-    ChartPods(TestCluster server, Podman podman, Path dir, Devices devices) {
-        this.server = server;
-        this.podman = podman;
-        this.dir = dir;
-        this.devices = devices;
-        client = client(server);
-        var _ = client.apps().deployments().inAnyNamespace().inform(on(this::roll));
-        var _ =
-                client.apps()
-                        .daemonSets()
-                        .inAnyNamespace()
-                        .inform(on(set -> eachNode(set, set.getSpec().getTemplate())));
-    }
+  ChartPods(TestCluster server, Podman podman, Path dir, Devices devices) {
+    this.server = server;
+    this.podman = podman;
+    this.dir = dir;
+    this.devices = devices;
+    client = client(server);
+    var _ = client.apps().deployments().inAnyNamespace().inform(on(this::roll));
+    var _ =
+        client
+            .apps()
+            .daemonSets()
+            .inAnyNamespace()
+            .inform(on(set -> eachNode(set, set.getSpec().getTemplate())));
+  }
 
-    private interface Look<T> {
-        void at(T object) throws Exception;
-    }
+  private interface Look<T> {
+    void at(T object) throws Exception;
+  }
 
-    private <T extends HasMetadata> ResourceEventHandler<T> on(Look<T> look) {
-        return new ResourceEventHandler<>() {
-            @Override
-            public void onAdd(T object) {
-                later(object, () -> look.at(object));
-            }
+  private <T extends HasMetadata> ResourceEventHandler<T> on(Look<T> look) {
+    return new ResourceEventHandler<>() {
+      @Override
+      public void onAdd(T object) {
+        later(object, () -> look.at(object));
+      }
 
-            @Override
-            public void onUpdate(T old, T object) {
-                if (!old.getMetadata()
-                        .getGeneration()
-                        .equals(object.getMetadata().getGeneration())) {
-                    onAdd(object);
-                }
-            }
-
-            @Override
-            public void onDelete(T object, boolean unknown) {
-                later(object, () -> stop(key(object), 0));
-            }
-        };
-    }
-
-    private interface Task {
-        void run() throws Exception;
-    }
-
-    private synchronized void later(HasMetadata object, Task task) {
-        workers.computeIfAbsent(
-                        key(object),
-                        _ ->
-                                Executors.newSingleThreadExecutor(
-                                        Thread.ofPlatform().daemon().factory()))
-                .execute(
-                        () -> {
-                            try {
-                                task.run();
-                            } catch (Exception | AssertionError e) {
-                                System.err.println("pods of " + key(object) + ": " + e);
-                            }
-                        });
-    }
-
-    /** New pods are ready before old ones stop. */
-    private void roll(Deployment deployment) throws Exception {
-        PodTemplateSpec template = deployment.getSpec().getTemplate();
-        int replicas = deployment.getSpec().getReplicas();
-        List<Running> all = running(key(deployment));
-        long same = all.stream().filter(one -> one.template.equals(template.toString())).count();
-        if (same == replicas && all.size() == replicas) {
-            return;
+      @Override
+      public void onUpdate(T old, T object) {
+        if (!old.getMetadata().getGeneration().equals(object.getMetadata().getGeneration())) {
+          onAdd(object);
         }
-        for (int i = 0; i < replicas; i++) {
-            Running next = start(key(deployment), template, "");
-            all.add(next);
-            awaitReady(next);
+      }
+
+      @Override
+      public void onDelete(T object, boolean unknown) {
+        later(object, () -> stop(key(object), 0));
+      }
+    };
+  }
+
+  private interface Task {
+    void run() throws Exception;
+  }
+
+  private synchronized void later(HasMetadata object, Task task) {
+    workers
+        .computeIfAbsent(
+            key(object),
+            _ -> Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory()))
+        .execute(
+            () -> {
+              try {
+                task.run();
+              } catch (Exception | AssertionError e) {
+                System.err.println("pods of " + key(object) + ": " + e);
+              }
+            });
+  }
+
+  /** New pods are ready before old ones stop. */
+  private void roll(Deployment deployment) throws Exception {
+    PodTemplateSpec template = deployment.getSpec().getTemplate();
+    int replicas = deployment.getSpec().getReplicas();
+    List<Running> all = running(key(deployment));
+    long same = all.stream().filter(one -> one.template.equals(template.toString())).count();
+    if (same == replicas && all.size() == replicas) {
+      return;
+    }
+    for (int i = 0; i < replicas; i++) {
+      Running next = start(key(deployment), template, "");
+      all.add(next);
+      awaitReady(next);
+    }
+    stop(key(deployment), replicas);
+    reportReady(client, deployment);
+  }
+
+  /** As the controller of Deployments does it when all pods are ready. */
+  static void reportReady(KubernetesClient client, Deployment deployment) {
+    int replicas = deployment.getSpec().getReplicas();
+    client
+        .resource(deployment)
+        .editStatus(
+            now -> {
+              now.setStatus(
+                  new DeploymentStatusBuilder()
+                      .withObservedGeneration(deployment.getMetadata().getGeneration())
+                      .withReplicas(replicas)
+                      .withUpdatedReplicas(replicas)
+                      .withReadyReplicas(replicas)
+                      .withAvailableReplicas(replicas)
+                      .build());
+              return now;
+            });
+  }
+
+  static KubernetesClient client(TestCluster server) {
+    Config config = Config.fromKubeconfig(server.administrator("kubelet"));
+    config.setClientKeyAlgo("EC");
+    config.setOnlyHttpWatches(true);
+    return new KubernetesClientBuilder()
+        .withHttpClientFactory(new JdkHttpClientFactory())
+        .withConfig(config)
+        .build();
+  }
+
+  private void eachNode(HasMetadata set, PodTemplateSpec template) throws Exception {
+    stop(key(set), 0);
+    for (Node node : client.nodes().list().getItems()) {
+      running(key(set)).add(start(key(set), template, node.getMetadata().getName()));
+    }
+  }
+
+  /** Stops the oldest pods until this number is left. */
+  private void stop(String key, int left) {
+    List<Running> all = running(key);
+    List<Running> gone = new ArrayList<>(all.subList(0, all.size() - left));
+    gone.forEach(one -> one.process.destroy());
+    for (Running one : gone) {
+      awaitEnd(one.process);
+      client.resource(one.pod).withGracePeriod(0).delete();
+    }
+    all.removeAll(gone);
+  }
+
+  private synchronized List<Running> running(String key) {
+    return pods.computeIfAbsent(key, _ -> new ArrayList<>());
+  }
+
+  private Running start(String key, PodTemplateSpec template, String node) throws Exception {
+    int number = ADDRESSES.getAndIncrement();
+    String namespace = key.substring(0, key.indexOf('/'));
+    String name = key.substring(key.indexOf('/') + 1) + "-" + number;
+    Pod pod =
+        new PodBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .withNamespace(namespace)
+            .withLabels(template.getMetadata().getLabels())
+            .endMetadata()
+            .withSpec(template.getSpec())
+            .editSpec()
+            .withNodeName(node.isEmpty() ? null : node)
+            .endSpec()
+            .build();
+    pod = client.resource(pod).create();
+    Container container = pod.getSpec().getContainers().getFirst();
+    String address = NETWORK + number;
+    List<String> arguments =
+        new ArrayList<>(List.of("--name=" + name, "--network=host", "--pid=host"));
+    arguments.addAll(security(pod, container));
+    arguments.add("--tmpfs=/tmp");
+    arguments.add(
+        "--volume=%s:/var/run/secrets/kubernetes.io/serviceaccount:ro".formatted(account(pod)));
+    for (VolumeMount mount : container.getVolumeMounts()) {
+      for (Volume volume : pod.getSpec().getVolumes()) {
+        if (volume.getName().equals(mount.getName()) && volume.getSecret() != null) {
+          Path files = files(pod, volume.getSecret().getSecretName());
+          arguments.add("--volume=" + files + ":" + mount.getMountPath() + ":ro");
         }
-        stop(key(deployment), replicas);
-        reportReady(client, deployment);
+      }
     }
+    for (String mount : node.isEmpty() ? List.<String>of() : devices.mounts(node)) {
+      arguments.add("--volume=" + mount + ":ro");
+    }
+    for (EnvVar variable : container.getEnv()) {
+      arguments.add("--env=" + variable.getName() + "=" + value(variable, pod));
+    }
+    arguments.add("--env=KUBERNETES_SERVICE_HOST=127.0.0.1");
+    arguments.add("--env=KUBERNETES_SERVICE_PORT=" + server.port());
+    arguments.add("--env=SITE_RECOVERY_HTTP_HOST=" + address);
+    if (!container.getCommand().isEmpty()) {
+      arguments.add("--entrypoint=" + Serialization.asJson(container.getCommand()));
+    }
+    arguments.add(container.getImage());
+    arguments.addAll(container.getArgs());
+    pod.setStatus(new PodStatusBuilder().withPodIP(address).build());
+    return new Running(
+        pod, template.toString(), podman.start(arguments, dir.resolve(name + ".log")));
+  }
 
-    /** As the controller of Deployments does it when all pods are ready. */
-    static void reportReady(KubernetesClient client, Deployment deployment) {
-        int replicas = deployment.getSpec().getReplicas();
-        client.resource(deployment)
-                .editStatus(
-                        now -> {
-                            now.setStatus(
-                                    new DeploymentStatusBuilder()
-                                            .withObservedGeneration(
-                                                    deployment.getMetadata().getGeneration())
-                                            .withReplicas(replicas)
-                                            .withUpdatedReplicas(replicas)
-                                            .withReadyReplicas(replicas)
-                                            .withAvailableReplicas(replicas)
-                                            .build());
-                            return now;
-                        });
+  private static List<String> security(Pod pod, Container container) {
+    var all = pod.getSpec().getSecurityContext();
+    var own = container.getSecurityContext();
+    List<String> arguments = new ArrayList<>();
+    arguments.add("--user=" + all.getRunAsUser() + ":" + all.getRunAsGroup());
+    arguments.add("--read-only=" + own.getReadOnlyRootFilesystem());
+    if (Boolean.TRUE.equals(own.getPrivileged())) {
+      // The nodes are simulated, so no pod gets this machine's devices.
+      arguments.add("--cap-drop=ALL");
+      return arguments;
     }
+    own.getCapabilities().getDrop().forEach(one -> arguments.add("--cap-drop=" + one));
+    if (!own.getAllowPrivilegeEscalation()) {
+      arguments.add("--security-opt=no-new-privileges");
+    }
+    return arguments;
+  }
 
-    static KubernetesClient client(TestCluster server) {
-        Config config = Config.fromKubeconfig(server.administrator("kubelet"));
-        config.setClientKeyAlgo("EC");
-        config.setOnlyHttpWatches(true);
-        return new KubernetesClientBuilder()
-                .withHttpClientFactory(new JdkHttpClientFactory())
-                .withConfig(config)
-                .build();
-    }
+  /** The folder with the token of the pod. */
+  private Path account(Pod pod) throws IOException {
+    Path folder = Files.createDirectories(dir.resolve(pod.getMetadata().getName()));
+    String token =
+        client
+            .serviceAccounts()
+            .inNamespace(pod.getMetadata().getNamespace())
+            .withName(pod.getSpec().getServiceAccountName())
+            .tokenRequest(
+                new TokenRequestBuilder()
+                    .withNewSpec()
+                    .withExpirationSeconds(3600L)
+                    .withNewBoundObjectRef()
+                    .withApiVersion("v1")
+                    .withKind("Pod")
+                    .withName(pod.getMetadata().getName())
+                    .withUid(pod.getMetadata().getUid())
+                    .endBoundObjectRef()
+                    .endSpec()
+                    .build())
+            .getStatus()
+            .getToken();
+    Files.writeString(folder.resolve("token"), token);
+    Files.write(
+        folder.resolve("ca.crt"),
+        Base64.getDecoder().decode(client.getConfiguration().getCaCertData()));
+    return folder;
+  }
 
-    private void eachNode(HasMetadata set, PodTemplateSpec template) throws Exception {
-        stop(key(set), 0);
-        for (Node node : client.nodes().list().getItems()) {
-            running(key(set)).add(start(key(set), template, node.getMetadata().getName()));
-        }
+  private String value(EnvVar variable, Pod pod) {
+    if (variable.getValueFrom() == null) {
+      return Objects.requireNonNullElse(variable.getValue(), "");
     }
+    SecretKeySelector key = variable.getValueFrom().getSecretKeyRef();
+    if (key == null) {
+      return variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP")
+          ? "127.0.0.1"
+          : pod.getSpec().getNodeName();
+    }
+    return new String(
+        Base64.getDecoder().decode(secret(pod, key.getName()).getData().get(key.getKey())),
+        StandardCharsets.UTF_8);
+  }
 
-    /** Stops the oldest pods until this number is left. */
-    private void stop(String key, int left) {
-        List<Running> all = running(key);
-        List<Running> gone = new ArrayList<>(all.subList(0, all.size() - left));
-        gone.forEach(one -> one.process.destroy());
-        for (Running one : gone) {
-            awaitEnd(one.process);
-            client.resource(one.pod).withGracePeriod(0).delete();
-        }
-        all.removeAll(gone);
+  /** The entries of a Secret as a pod sees them in a volume. */
+  private Path files(Pod pod, String secret) throws IOException {
+    Path folder = Files.createDirectories(dir.resolve(pod.getMetadata().getName() + "-" + secret));
+    for (Map.Entry<String, String> entry : secret(pod, secret).getData().entrySet()) {
+      Files.write(folder.resolve(entry.getKey()), Base64.getDecoder().decode(entry.getValue()));
     }
+    return folder;
+  }
 
-    private synchronized List<Running> running(String key) {
-        return pods.computeIfAbsent(key, _ -> new ArrayList<>());
-    }
+  /** A pod waits for its Secrets. */
+  private Secret secret(Pod pod, String name) {
+    return client
+        .secrets()
+        .inNamespace(pod.getMetadata().getNamespace())
+        .withName(name)
+        .waitUntilCondition(Objects::nonNull, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
 
-    private Running start(String key, PodTemplateSpec template, String node) throws Exception {
-        int number = ADDRESSES.getAndIncrement();
-        String namespace = key.substring(0, key.indexOf('/'));
-        String name = key.substring(key.indexOf('/') + 1) + "-" + number;
-        Pod pod =
-                new PodBuilder()
-                        .withNewMetadata()
-                        .withName(name)
-                        .withNamespace(namespace)
-                        .withLabels(template.getMetadata().getLabels())
-                        .endMetadata()
-                        .withSpec(template.getSpec())
-                        .editSpec()
-                        .withNodeName(node.isEmpty() ? null : node)
-                        .endSpec()
-                        .build();
-        pod = client.resource(pod).create();
-        Container container = pod.getSpec().getContainers().getFirst();
-        String address = NETWORK + number;
-        List<String> arguments =
-                new ArrayList<>(List.of("--name=" + name, "--network=host", "--pid=host"));
-        arguments.addAll(security(pod, container));
-        arguments.add("--tmpfs=/tmp");
-        arguments.add(
-                "--volume=%s:/var/run/secrets/kubernetes.io/serviceaccount:ro"
-                        .formatted(account(pod)));
-        for (VolumeMount mount : container.getVolumeMounts()) {
-            for (Volume volume : pod.getSpec().getVolumes()) {
-                if (volume.getName().equals(mount.getName()) && volume.getSecret() != null) {
-                    Path files = files(pod, volume.getSecret().getSecretName());
-                    arguments.add("--volume=" + files + ":" + mount.getMountPath() + ":ro");
-                }
-            }
-        }
-        for (String mount : node.isEmpty() ? List.<String>of() : devices.mounts(node)) {
-            arguments.add("--volume=" + mount + ":ro");
-        }
-        for (EnvVar variable : container.getEnv()) {
-            arguments.add("--env=" + variable.getName() + "=" + value(variable, pod));
-        }
-        arguments.add("--env=KUBERNETES_SERVICE_HOST=127.0.0.1");
-        arguments.add("--env=KUBERNETES_SERVICE_PORT=" + server.port());
-        arguments.add("--env=SITE_RECOVERY_HTTP_HOST=" + address);
-        if (!container.getCommand().isEmpty()) {
-            arguments.add("--entrypoint=" + Serialization.asJson(container.getCommand()));
-        }
-        arguments.add(container.getImage());
-        arguments.addAll(container.getArgs());
-        pod.setStatus(new PodStatusBuilder().withPodIP(address).build());
-        return new Running(
-                pod, template.toString(), podman.start(arguments, dir.resolve(name + ".log")));
+  private static void awaitReady(Running one) {
+    Probe readiness = one.pod.getSpec().getContainers().getFirst().getReadinessProbe();
+    if (readiness == null) {
+      return;
     }
+    HTTPGetAction probe = readiness.getHttpGet();
+    String address = one.pod.getStatus().getPodIP() + ":8080" + probe.getPath();
+    HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address)).build();
+    await()
+        .atMost(TIMEOUT)
+        .failFast("it has ended", () -> !one.process.isAlive())
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> HTTP.send(request, BodyHandlers.discarding()).statusCode() == 200);
+  }
 
-    private static List<String> security(Pod pod, Container container) {
-        var all = pod.getSpec().getSecurityContext();
-        var own = container.getSecurityContext();
-        List<String> arguments = new ArrayList<>();
-        arguments.add("--user=" + all.getRunAsUser() + ":" + all.getRunAsGroup());
-        arguments.add("--read-only=" + own.getReadOnlyRootFilesystem());
-        if (Boolean.TRUE.equals(own.getPrivileged())) {
-            // The nodes are simulated, so no pod gets this machine's devices.
-            arguments.add("--cap-drop=ALL");
-            return arguments;
-        }
-        own.getCapabilities().getDrop().forEach(one -> arguments.add("--cap-drop=" + one));
-        if (!own.getAllowPrivilegeEscalation()) {
-            arguments.add("--security-opt=no-new-privileges");
-        }
-        return arguments;
-    }
+  private static String key(HasMetadata object) {
+    return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
+  }
 
-    /** The folder with the token of the pod. */
-    private Path account(Pod pod) throws IOException {
-        Path folder = Files.createDirectories(dir.resolve(pod.getMetadata().getName()));
-        String token =
-                client.serviceAccounts()
-                        .inNamespace(pod.getMetadata().getNamespace())
-                        .withName(pod.getSpec().getServiceAccountName())
-                        .tokenRequest(
-                                new TokenRequestBuilder()
-                                        .withNewSpec()
-                                        .withExpirationSeconds(3600L)
-                                        .withNewBoundObjectRef()
-                                        .withApiVersion("v1")
-                                        .withKind("Pod")
-                                        .withName(pod.getMetadata().getName())
-                                        .withUid(pod.getMetadata().getUid())
-                                        .endBoundObjectRef()
-                                        .endSpec()
-                                        .build())
-                        .getStatus()
-                        .getToken();
-        Files.writeString(folder.resolve("token"), token);
-        Files.write(
-                folder.resolve("ca.crt"),
-                Base64.getDecoder().decode(client.getConfiguration().getCaCertData()));
-        return folder;
-    }
+  @Override
+  public void close() {
+    workers.values().forEach(ExecutorService::close);
+    List<Process> all = pods.values().stream().flatMap(List::stream).map(Running::process).toList();
+    all.forEach(Process::destroy);
+    all.forEach(ChartPods::awaitEnd);
+    client.close();
+  }
 
-    private String value(EnvVar variable, Pod pod) {
-        if (variable.getValueFrom() == null) {
-            return Objects.requireNonNullElse(variable.getValue(), "");
-        }
-        SecretKeySelector key = variable.getValueFrom().getSecretKeyRef();
-        if (key == null) {
-            return variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP")
-                    ? "127.0.0.1"
-                    : pod.getSpec().getNodeName();
-        }
-        return new String(
-                Base64.getDecoder().decode(secret(pod, key.getName()).getData().get(key.getKey())),
-                StandardCharsets.UTF_8);
-    }
-
-    /** The entries of a Secret as a pod sees them in a volume. */
-    private Path files(Pod pod, String secret) throws IOException {
-        Path folder =
-                Files.createDirectories(dir.resolve(pod.getMetadata().getName() + "-" + secret));
-        for (Map.Entry<String, String> entry : secret(pod, secret).getData().entrySet()) {
-            Files.write(
-                    folder.resolve(entry.getKey()), Base64.getDecoder().decode(entry.getValue()));
-        }
-        return folder;
-    }
-
-    /** A pod waits for its Secrets. */
-    private Secret secret(Pod pod, String name) {
-        return client.secrets()
-                .inNamespace(pod.getMetadata().getNamespace())
-                .withName(name)
-                .waitUntilCondition(Objects::nonNull, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    private static void awaitReady(Running one) {
-        Probe readiness = one.pod.getSpec().getContainers().getFirst().getReadinessProbe();
-        if (readiness == null) {
-            return;
-        }
-        HTTPGetAction probe = readiness.getHttpGet();
-        String address = one.pod.getStatus().getPodIP() + ":8080" + probe.getPath();
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address)).build();
-        await().atMost(TIMEOUT)
-                .failFast("it has ended", () -> !one.process.isAlive())
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> HTTP.send(request, BodyHandlers.discarding()).statusCode() == 200);
-    }
-
-    private static String key(HasMetadata object) {
-        return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
-    }
-
-    @Override
-    public void close() {
-        workers.values().forEach(ExecutorService::close);
-        List<Process> all =
-                pods.values().stream().flatMap(List::stream).map(Running::process).toList();
-        all.forEach(Process::destroy);
-        all.forEach(ChartPods::awaitEnd);
-        client.close();
-    }
-
-    private static void awaitEnd(Process process) {
-        process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
-    }
+  private static void awaitEnd(Process process) {
+    process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+  }
 }

@@ -31,136 +31,131 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the preflight, with the tenant-manager's role, on the shipped class without Piraeus. */
 class LinstorApiPreflightIT {
 
-    private static final String CHECKED =
-            "placement ok: storage class linstor-geo spreads replicas by Aux/site";
-    private static final String UNCHECKED = "placement unknown";
-    private static final Vertx VERTX = Vertx.vertx();
-    private static final DrbdWorld DRBD = DrbdWorld.start();
-    private static final LinstorRest LINSTOR = new LinstorRest(DRBD, Duration.ZERO);
-    private static final Map<String, KubernetesApiServer> SERVERS = new HashMap<>();
+  private static final String CHECKED =
+      "placement ok: storage class linstor-geo spreads replicas by Aux/site";
+  private static final String UNCHECKED = "placement unknown";
+  private static final Vertx VERTX = Vertx.vertx();
+  private static final DrbdWorld DRBD = DrbdWorld.start();
+  private static final LinstorRest LINSTOR = new LinstorRest(DRBD, Duration.ZERO);
+  private static final Map<String, KubernetesApiServer> SERVERS = new HashMap<>();
 
-    @TempDir static Path dir;
+  @TempDir static Path dir;
 
-    @BeforeAll
-    static void start() throws IOException {
-        for (String name : List.of("quorum", "primary", "dr")) {
-            Path home = Files.createDirectory(dir.resolve(name));
-            SERVERS.put(
-                    name,
-                    KubernetesApiServer.start(
-                            VERTX, new KubernetesApiServer.Options(name, home, 0)));
-        }
-        create("quorum", "{apiVersion: v1, kind: Namespace, metadata: {name: site-recovery}}");
-        create("quorum", "{apiVersion: v1, kind: Namespace, metadata: {name: dr-prod}}");
-        create("quorum", Files.readString(Path.of("../deploy/rbac-tenant-manager.yaml")));
-        for (String site : List.of("primary", "dr")) {
-            DRBD.addNode(site, site + "-a");
-            create(
-                    site,
-                    "{apiVersion: v1, kind: Node, metadata: {name: %1$s-a, labels: {linbit.com/hostname: %1$s-a}}}"
-                            .formatted(site));
-            create(
-                    site,
-                    Files.readString(Path.of("../deploy/linstor/two-sites/storage-class.yaml")));
-            secret(site + "-kubeconfig", Map.of("kubeconfig", administrator(site)));
-        }
+  @BeforeAll
+  static void start() throws IOException {
+    for (String name : List.of("quorum", "primary", "dr")) {
+      Path home = Files.createDirectory(dir.resolve(name));
+      SERVERS.put(
+          name, KubernetesApiServer.start(VERTX, new KubernetesApiServer.Options(name, home, 0)));
     }
-
-    @AfterAll
-    static void stop() {
-        SERVERS.values().forEach(KubernetesApiServer::close);
-        DRBD.close();
-        VERTX.close().await();
+    create("quorum", "{apiVersion: v1, kind: Namespace, metadata: {name: site-recovery}}");
+    create("quorum", "{apiVersion: v1, kind: Namespace, metadata: {name: dr-prod}}");
+    create("quorum", Files.readString(Path.of("../deploy/rbac-tenant-manager.yaml")));
+    for (String site : List.of("primary", "dr")) {
+      DRBD.addNode(site, site + "-a");
+      create(
+          site,
+          "{apiVersion: v1, kind: Node, metadata: {name: %1$s-a, labels: {linbit.com/hostname: %1$s-a}}}"
+              .formatted(site));
+      create(site, Files.readString(Path.of("../deploy/linstor/two-sites/storage-class.yaml")));
+      secret(site + "-kubeconfig", Map.of("kubeconfig", administrator(site)));
     }
+  }
 
-    @Test
-    void the_default_service_is_read_once_it_exists() throws Exception {
-        assertThat(preflight("{}")).contains(UNCHECKED).doesNotContain("satellites ok");
-        serve("quorum", "piraeus-datastore");
-        assertThat(preflight("{}"))
-                .contains(CHECKED, "satellites ok: 1 online")
-                .doesNotContain(UNCHECKED);
-    }
+  @AfterAll
+  static void stop() {
+    SERVERS.values().forEach(KubernetesApiServer::close);
+    DRBD.close();
+    VERTX.close().await();
+  }
 
-    @Test
-    void a_service_at_a_site_is_read_with_the_kubeconfig_of_that_site() throws Exception {
-        serve("dr", "linstor");
-        assertThat(preflight("{cluster: dr, namespace: linstor}")).contains(CHECKED);
-        assertThat(preflight("{cluster: primary, namespace: linstor}")).contains(UNCHECKED);
-    }
+  @Test
+  void the_default_service_is_read_once_it_exists() throws Exception {
+    assertThat(preflight("{}")).contains(UNCHECKED).doesNotContain("satellites ok");
+    serve("quorum", "piraeus-datastore");
+    assertThat(preflight("{}"))
+        .contains(CHECKED, "satellites ok: 1 online")
+        .doesNotContain(UNCHECKED);
+  }
 
-    @Test
-    void a_url_gets_the_token_only_if_the_secret_names_it() throws Exception {
-        try (LinstorHttps https = new LinstorHttps(LINSTOR, "a-token");
-                LinstorHttps other = new LinstorHttps(LINSTOR, "a-token")) {
-            secret(
-                    "linstor-credentials",
-                    Map.of(
-                            "url",
-                            https.url(),
-                            "ca.crt",
-                            https.certificateAuthority() + other.certificateAuthority(),
-                            "token",
-                            "a-token"));
-            assertThat(preflight("{url: '" + https.url() + "'}")).contains(CHECKED);
-            assertThat(preflight("{url: '" + other.url() + "'}")).contains(UNCHECKED);
-        }
-    }
+  @Test
+  void a_service_at_a_site_is_read_with_the_kubeconfig_of_that_site() throws Exception {
+    serve("dr", "linstor");
+    assertThat(preflight("{cluster: dr, namespace: linstor}")).contains(CHECKED);
+    assertThat(preflight("{cluster: primary, namespace: linstor}")).contains(UNCHECKED);
+  }
 
-    private static String preflight(String linstor) throws Exception {
-        String zone =
-                "{metadata: {name: prod}, spec: {primary: {name: primary}, dr: {name: dr}, linstor: %s}}"
-                        .formatted(linstor);
-        String account =
-                server("quorum")
-                        .kubeconfig(
-                                "system:serviceaccount:site-recovery:siterecovery-tenant-manager");
-        return new TenantManagerPreflight(VERTX, account).of(new YAMLMapper().readTree(zone));
+  @Test
+  void a_url_gets_the_token_only_if_the_secret_names_it() throws Exception {
+    try (LinstorHttps https = new LinstorHttps(LINSTOR, "a-token");
+        LinstorHttps other = new LinstorHttps(LINSTOR, "a-token")) {
+      secret(
+          "linstor-credentials",
+          Map.of(
+              "url",
+              https.url(),
+              "ca.crt",
+              https.certificateAuthority() + other.certificateAuthority(),
+              "token",
+              "a-token"));
+      assertThat(preflight("{url: '" + https.url() + "'}")).contains(CHECKED);
+      assertThat(preflight("{url: '" + other.url() + "'}")).contains(UNCHECKED);
     }
+  }
 
-    private static void serve(String cluster, String namespace) {
-        server(cluster)
-                .serve(
-                        "api/v1/namespaces/%s/services/linstor-controller:3370/proxy"
-                                .formatted(namespace),
-                        LINSTOR);
-    }
+  private static String preflight(String linstor) throws Exception {
+    String zone =
+        "{metadata: {name: prod}, spec: {primary: {name: primary}, dr: {name: dr}, linstor: %s}}"
+            .formatted(linstor);
+    String account =
+        server("quorum")
+            .kubeconfig("system:serviceaccount:site-recovery:siterecovery-tenant-manager");
+    return new TenantManagerPreflight(VERTX, account).of(new YAMLMapper().readTree(zone));
+  }
 
-    private static void create(String cluster, String yaml) {
-        try (KubernetesClient client = client(cluster)) {
-            byte[] documents = ("---\n" + yaml).getBytes(StandardCharsets.UTF_8);
-            client.load(new ByteArrayInputStream(documents)).create();
-        }
-    }
+  private static void serve(String cluster, String namespace) {
+    server(cluster)
+        .serve(
+            "api/v1/namespaces/%s/services/linstor-controller:3370/proxy".formatted(namespace),
+            LINSTOR);
+  }
 
-    private static void secret(String name, Map<String, String> data) {
-        try (KubernetesClient client = client("quorum")) {
-            client.resource(
-                            new SecretBuilder()
-                                    .withNewMetadata()
-                                    .withNamespace("dr-prod")
-                                    .withName(name)
-                                    .endMetadata()
-                                    .withStringData(data)
-                                    .build())
-                    .create();
-        }
+  private static void create(String cluster, String yaml) {
+    try (KubernetesClient client = client(cluster)) {
+      byte[] documents = ("---\n" + yaml).getBytes(StandardCharsets.UTF_8);
+      client.load(new ByteArrayInputStream(documents)).create();
     }
+  }
 
-    private static KubernetesClient client(String cluster) {
-        Config config = Config.fromKubeconfig(administrator(cluster));
-        config.setClientKeyAlgo("EC");
-        return new KubernetesClientBuilder()
-                .withHttpClientFactory(new JdkHttpClientFactory())
-                .withConfig(config)
-                .build();
+  private static void secret(String name, Map<String, String> data) {
+    try (KubernetesClient client = client("quorum")) {
+      client
+          .resource(
+              new SecretBuilder()
+                  .withNewMetadata()
+                  .withNamespace("dr-prod")
+                  .withName(name)
+                  .endMetadata()
+                  .withStringData(data)
+                  .build())
+          .create();
     }
+  }
 
-    private static String administrator(String cluster) {
-        return server(cluster).kubeconfig("admin", "system:masters");
-    }
+  private static KubernetesClient client(String cluster) {
+    Config config = Config.fromKubeconfig(administrator(cluster));
+    config.setClientKeyAlgo("EC");
+    return new KubernetesClientBuilder()
+        .withHttpClientFactory(new JdkHttpClientFactory())
+        .withConfig(config)
+        .build();
+  }
 
-    private static KubernetesApiServer server(String cluster) {
-        return Objects.requireNonNull(SERVERS.get(cluster));
-    }
+  private static String administrator(String cluster) {
+    return server(cluster).kubeconfig("admin", "system:masters");
+  }
+
+  private static KubernetesApiServer server(String cluster) {
+    return Objects.requireNonNull(SERVERS.get(cluster));
+  }
 }

@@ -36,340 +36,316 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lengthy")
 class LinstorIT {
 
-    private static final String PAGE = "docs/linstor.md";
-    private static final List<String> NAMES = List.of("cluster1", "cluster2", "cluster3");
-    private static final Vertx VERTX = Vertx.vertx();
-    private static final List<TestCluster> SERVERS = new ArrayList<>();
-    private static final List<KubernetesClient> CLIENTS = new ArrayList<>();
+  private static final String PAGE = "docs/linstor.md";
+  private static final List<String> NAMES = List.of("cluster1", "cluster2", "cluster3");
+  private static final Vertx VERTX = Vertx.vertx();
+  private static final List<TestCluster> SERVERS = new ArrayList<>();
+  private static final List<KubernetesClient> CLIENTS = new ArrayList<>();
 
-    @TempDir static Path home;
-    private static HelmCli shell;
+  @TempDir static Path home;
+  private static HelmCli shell;
 
-    @BeforeAll
-    static void start() throws Exception {
-        PlaybooksIT.requireTool("ansible-playbook");
-        shell = HelmCli.of(HelmCli.Release.HELM_3, home, "");
-        Files.createDirectories(home.resolve(".kube"));
-        for (String name : NAMES) {
-            TestCluster server =
-                    System.getProperty("piraeus.crds") == null
-                            ? EmbeddedCluster.start(VERTX, name, home.resolve(name))
-                            : RealCluster.start(name, home.resolve(name));
-            SERVERS.add(server);
-            CLIENTS.add(ChartPods.client(server));
-            Files.writeString(home.resolve(".kube/config-" + name), server.administrator("admin"));
-            create(name, "{apiVersion: v1, kind: Node, metadata: {name: " + name + "-a}}");
-            create(name, "{apiVersion: v1, kind: Node, metadata: {name: " + name + "-b}}");
-        }
-        kubectl("cluster3", "create namespace site-recovery");
-        for (int site = 0; site < 2; site++) {
-            WorkloadPlayers.installCrds(SERVERS.get(site).administrator("players"));
-            String uid =
-                    CLIENTS.get(site)
-                            .namespaces()
-                            .withName("kube-system")
-                            .get()
-                            .getMetadata()
-                            .getUid();
-            // The tenant-manager creates this user for the node agents.
-            kubectl(
-                    "cluster3",
-                    "-n site-recovery create secret generic --from-literal=user=agents site-"
-                            + uid.substring(0, 12)
-                            + "-agents");
-        }
-        Files.writeString(home.resolve("piraeus.yaml"), PiraeusPlayer.release());
-        Files.writeString(
-                home.resolve("linstor.yaml"),
-                PrintedCommands.block(PAGE, "install_storage")
-                        .replaceFirst(
-                                "(?m)^piraeus_manifest:.*",
-                                "piraeus_manifest: " + home.resolve("piraeus.yaml")));
+  @BeforeAll
+  static void start() throws Exception {
+    PlaybooksIT.requireTool("ansible-playbook");
+    shell = HelmCli.of(HelmCli.Release.HELM_3, home, "");
+    Files.createDirectories(home.resolve(".kube"));
+    for (String name : NAMES) {
+      TestCluster server =
+          System.getProperty("piraeus.crds") == null
+              ? EmbeddedCluster.start(VERTX, name, home.resolve(name))
+              : RealCluster.start(name, home.resolve(name));
+      SERVERS.add(server);
+      CLIENTS.add(ChartPods.client(server));
+      Files.writeString(home.resolve(".kube/config-" + name), server.administrator("admin"));
+      create(name, "{apiVersion: v1, kind: Node, metadata: {name: " + name + "-a}}");
+      create(name, "{apiVersion: v1, kind: Node, metadata: {name: " + name + "-b}}");
     }
-
-    @AfterAll
-    static void stop() throws Exception {
-        CLIENTS.forEach(KubernetesClient::close);
-        SERVERS.forEach(TestCluster::close);
-        VERTX.close().await(10, TimeUnit.SECONDS);
+    kubectl("cluster3", "create namespace site-recovery");
+    for (int site = 0; site < 2; site++) {
+      WorkloadPlayers.installCrds(SERVERS.get(site).administrator("players"));
+      String uid =
+          CLIENTS.get(site).namespaces().withName("kube-system").get().getMetadata().getUid();
+      // The tenant-manager creates this user for the node agents.
+      kubectl(
+          "cluster3",
+          "-n site-recovery create secret generic --from-literal=user=agents site-"
+              + uid.substring(0, 12)
+              + "-agents");
     }
+    Files.writeString(home.resolve("piraeus.yaml"), PiraeusPlayer.release());
+    Files.writeString(
+        home.resolve("linstor.yaml"),
+        PrintedCommands.block(PAGE, "install_storage")
+            .replaceFirst(
+                "(?m)^piraeus_manifest:.*", "piraeus_manifest: " + home.resolve("piraeus.yaml")));
+  }
 
-    @Test
-    @Order(1)
-    void a_wrong_setup_stops_the_playbook_before_any_change() throws Exception {
-        create("cluster2", "{apiVersion: v1, kind: Node, metadata: {name: cluster1-a}}");
-        create("cluster3", "{apiVersion: v1, kind: Node, metadata: {name: cluster1-b}}");
-        create("cluster1", storageClass("linstor-geo", "ceph.example", ""));
-        List<Long> before = writes();
-        assertThat(
-                        refused(
-                                "-e '{piraeus_manifest: absent.yaml, linstor_pool: {lvm: {}}, linstor_allowed_cidrs: 10.0.0.0/8, linstor_endpoint: \"http://a:3370\"}'"))
-                .contains("More than one cluster has nodes named cluster1-a, cluster1-b.")
-                .contains("The Piraeus operator is not installed on cluster3, cluster1, cluster2")
-                .contains("linstor_pool must have one of lvmThinPool")
-                .contains("linstor_allowed_cidrs must be a list of CIDR ranges")
-                .contains("linstor_endpoint=http://a:3370 is not valid")
-                .contains("Storage class linstor-geo exists on cluster1 with another provisioner");
-        assertThat(writes()).isEqualTo(before);
-        kubectl("cluster2", "delete node cluster1-a");
-        kubectl("cluster3", "delete node cluster1-b");
-        kubectl("cluster1", "delete storageclass linstor-geo");
+  @AfterAll
+  static void stop() throws Exception {
+    CLIENTS.forEach(KubernetesClient::close);
+    SERVERS.forEach(TestCluster::close);
+    VERTX.close().await(10, TimeUnit.SECONDS);
+  }
+
+  @Test
+  @Order(1)
+  void a_wrong_setup_stops_the_playbook_before_any_change() throws Exception {
+    create("cluster2", "{apiVersion: v1, kind: Node, metadata: {name: cluster1-a}}");
+    create("cluster3", "{apiVersion: v1, kind: Node, metadata: {name: cluster1-b}}");
+    create("cluster1", storageClass("linstor-geo", "ceph.example", ""));
+    List<Long> before = writes();
+    assertThat(
+            refused(
+                "-e '{piraeus_manifest: absent.yaml, linstor_pool: {lvm: {}}, linstor_allowed_cidrs: 10.0.0.0/8, linstor_endpoint: \"http://a:3370\"}'"))
+        .contains("More than one cluster has nodes named cluster1-a, cluster1-b.")
+        .contains("The Piraeus operator is not installed on cluster3, cluster1, cluster2")
+        .contains("linstor_pool must have one of lvmThinPool")
+        .contains("linstor_allowed_cidrs must be a list of CIDR ranges")
+        .contains("linstor_endpoint=http://a:3370 is not valid")
+        .contains("Storage class linstor-geo exists on cluster1 with another provisioner");
+    assertThat(writes()).isEqualTo(before);
+    kubectl("cluster2", "delete node cluster1-a");
+    kubectl("cluster3", "delete node cluster1-b");
+    kubectl("cluster1", "delete storageclass linstor-geo");
+  }
+
+  @Test
+  @Order(2)
+  void no_second_linstor_is_installed_next_to_an_existing_one() throws Exception {
+    create("cluster1", storageClass("theirs", "linstor.csi.linbit.com", ""));
+    List<Long> before = writes();
+    assertThat(refused(""))
+        .contains("LINSTOR already exists on cluster1, so no storage is installed")
+        .contains("cluster2 has no LINSTOR storage class, and install_storage does not extend");
+    assertThat(writes()).isEqualTo(before);
+    kubectl("cluster1", "delete storageclass theirs");
+  }
+
+  @Test
+  @Order(3)
+  @Tag("full")
+  void check_mode_changes_nothing() throws Exception {
+    List<Long> before = writes();
+    playbook("--check --diff");
+    assertThat(writes()).isEqualTo(before);
+  }
+
+  @Test
+  @Order(4)
+  void the_playbook_installs_one_linstor_cluster_on_three_clusters() throws Exception {
+    playbook("");
+    for (String site : NAMES.subList(0, 2)) {
+      assertThat(field(site, "linstorcluster/linstorcluster", ".spec.externalController.url"))
+          .isEqualTo("http://" + PiraeusPlayer.ADDRESS + ":3370");
+      assertThat(field(site, "linstorsatelliteconfiguration/storage-pool", ".spec.storagePools"))
+          .isEqualTo(
+              "[{\"lvmThinPool\":{},\"name\":\"vms\",\"source\":{\"hostDevices\":[\"/dev/sdb\"]}}]");
     }
-
-    @Test
-    @Order(2)
-    void no_second_linstor_is_installed_next_to_an_existing_one() throws Exception {
-        create("cluster1", storageClass("theirs", "linstor.csi.linbit.com", ""));
-        List<Long> before = writes();
-        assertThat(refused(""))
-                .contains("LINSTOR already exists on cluster1, so no storage is installed")
-                .contains(
-                        "cluster2 has no LINSTOR storage class, and install_storage does not extend");
-        assertThat(writes()).isEqualTo(before);
-        kubectl("cluster1", "delete storageclass theirs");
+    for (String cluster : NAMES) {
+      assertThat(
+              field(cluster, "linstorcluster/linstorcluster", ".spec.affinityController.enabled"))
+          .isEqualTo("false");
     }
-
-    @Test
-    @Order(3)
-    @Tag("full")
-    void check_mode_changes_nothing() throws Exception {
-        List<Long> before = writes();
-        playbook("--check --diff");
-        assertThat(writes()).isEqualTo(before);
-    }
-
-    @Test
-    @Order(4)
-    void the_playbook_installs_one_linstor_cluster_on_three_clusters() throws Exception {
-        playbook("");
-        for (String site : NAMES.subList(0, 2)) {
-            assertThat(field(site, "linstorcluster/linstorcluster", ".spec.externalController.url"))
-                    .isEqualTo("http://" + PiraeusPlayer.ADDRESS + ":3370");
-            assertThat(
-                            field(
-                                    site,
-                                    "linstorsatelliteconfiguration/storage-pool",
-                                    ".spec.storagePools"))
-                    .isEqualTo(
-                            "[{\"lvmThinPool\":{},\"name\":\"vms\",\"source\":{\"hostDevices\":[\"/dev/sdb\"]}}]");
-        }
-        for (String cluster : NAMES) {
-            assertThat(
-                            field(
-                                    cluster,
-                                    "linstorcluster/linstorcluster",
-                                    ".spec.affinityController.enabled"))
-                    .isEqualTo("false");
-        }
-        assertThat(
-                        field(
-                                "cluster3",
-                                "-n piraeus-datastore service/linstor-controller-external",
-                                ".spec.loadBalancerSourceRanges"))
-                .isEqualTo("[\"10.1.0.0/16\",\"10.2.0.0/16\"]");
-    }
-
-    @Test
-    @Order(5)
-    void the_preflight_accepts_what_was_installed() throws Exception {
-        for (KubernetesClient client : CLIENTS) {
-            new PiraeusPlayer(client).createSatellites();
-        }
-        assertThat(preflight("Observing"))
-                .contains("nodes ok", "satellites ok: 2 online", "tiebreaker ok", "rights ok")
-                .contains("placement ok: storage class linstor-geo spreads replicas by Aux/site")
-                .doesNotContain("placement warning", "affinity", "failed");
-        SERVERS.forEach(server -> assertThat(server.refusals()).isEmpty());
-    }
-
-    @Test
-    @Order(6)
-    @Tag("full")
-    void a_second_run_keeps_what_an_administrator_changed() throws Exception {
-        kubectl(
-                "cluster1",
-                "patch linstorcluster linstorcluster --type=merge -p '{\"spec\":{\"repository\":\"mirror\"}}'");
-        assertThat(playbook("-e linstor_endpoint=other:3370")).contains("changed=0");
-        assertThat(field("cluster1", "linstorcluster/linstorcluster", ".spec"))
-                .contains("mirror", PiraeusPlayer.ADDRESS);
-    }
-
-    @Test
-    @Order(7)
-    void the_preflight_fails_a_wrong_setup_and_only_warns_an_active_deployment() throws Exception {
-        kubectl("cluster1", "delete storageclass linstor-geo");
-        create(
-                "cluster1",
-                storageClass(
-                        "old",
-                        "linstor.csi.linbit.com",
-                        "placementCount: '2', replicasOnDifferent: site"));
-        create(
-                "cluster2",
-                "{apiVersion: v1, kind: Node, metadata: {name: cluster1-a, labels: {linbit.com/hostname: cluster1-a}}}");
-        create(
-                "cluster2",
-                "{apiVersion: v1, kind: Pod, metadata: {name: affinity, labels: {app.kubernetes.io/component: linstor-affinity-controller}}, spec: {containers: [{name: c, image: none}]}}");
-        kubectl(
+    assertThat(
+            field(
                 "cluster3",
-                "-n piraeus-datastore "
-                        + PlaybooksIT.createDeployment("linstor-affinity-controller"));
-        kubectl(
-                "cluster3",
-                "patch linstorsatellite cluster3-a --type=merge -p '{\"spec\":{\"patches\":[]}}'");
-        assertThat(preflight("Observing"))
-                .contains(
-                        "placement failed: storage class old",
-                        "nodes failed: both sites have nodes named cluster1-a")
-                .contains(
-                        "tiebreaker warning: LINSTOR satellites on the quorum cluster use the pod network")
-                .contains("runs at this site (default/affinity) and on the quorum cluster");
-        assertThat(preflight("Active"))
-                .contains("placement warning: storage class old", "nodes warning")
-                .doesNotContain("failed");
-    }
+                "-n piraeus-datastore service/linstor-controller-external",
+                ".spec.loadBalancerSourceRanges"))
+        .isEqualTo("[\"10.1.0.0/16\",\"10.2.0.0/16\"]");
+  }
 
-    @Test
-    @Order(8)
-    void a_role_from_an_earlier_release_still_passes() throws Exception {
-        for (KubernetesClient site : CLIENTS.subList(0, 2)) {
-            site.rbac()
-                    .clusterRoles()
-                    .withName("siterecovery-control-plane-workload")
-                    .edit(
-                            role -> {
-                                role.getRules()
-                                        .removeIf(
-                                                rule -> rule.getApiGroups().contains("piraeus.io"));
-                                return role;
-                            });
-        }
-        // An API server applies a changed role a moment later.
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () ->
-                                assertThat(preflight("Active"))
-                                        .contains(
-                                                "satellites unknown: the LinstorSatellites cannot be listed",
-                                                "rights ok")
-                                        .doesNotContain("failed"));
+  @Test
+  @Order(5)
+  void the_preflight_accepts_what_was_installed() throws Exception {
+    for (KubernetesClient client : CLIENTS) {
+      new PiraeusPlayer(client).createSatellites();
     }
+    assertThat(preflight("Observing"))
+        .contains("nodes ok", "satellites ok: 2 online", "tiebreaker ok", "rights ok")
+        .contains("placement ok: storage class linstor-geo spreads replicas by Aux/site")
+        .doesNotContain("placement warning", "affinity", "failed");
+    SERVERS.forEach(server -> assertThat(server.refusals()).isEmpty());
+  }
 
-    @Test
-    @Order(9)
-    void a_lost_controller_is_not_replaced_by_an_empty_one() throws Exception {
-        kubectl("cluster3", "delete linstorcluster linstorcluster");
-        assertThat(refused("-e linstor_layout=two-sites"))
-                .contains("A new controller would not know their volumes")
-                .contains("Add -e linstor_layout=tie-breaker");
-    }
+  @Test
+  @Order(6)
+  @Tag("full")
+  void a_second_run_keeps_what_an_administrator_changed() throws Exception {
+    kubectl(
+        "cluster1",
+        "patch linstorcluster linstorcluster --type=merge -p '{\"spec\":{\"repository\":\"mirror\"}}'");
+    assertThat(playbook("-e linstor_endpoint=other:3370")).contains("changed=0");
+    assertThat(field("cluster1", "linstorcluster/linstorcluster", ".spec"))
+        .contains("mirror", PiraeusPlayer.ADDRESS);
+  }
 
-    @Test
-    @Order(10)
-    void the_manifests_can_be_applied_by_hand() throws Exception {
-        for (String cluster : NAMES) {
-            kubectl(
-                    cluster,
-                    "delete linstorclusters,linstorsatelliteconfigurations,linstorsatellites,storageclasses --all");
-        }
-        kubectl("cluster2", "delete node cluster1-a");
-        kubectl("cluster2", "apply -f deploy/rbac-workload.yaml");
-        kubectl("cluster1", "apply -f deploy/rbac-workload.yaml");
-        shell.type(
-                PrintedCommands.block(PAGE, "deploy/linstor/site.yaml")
-                        .replace(" apply ", " apply --validate=strict "));
-        for (KubernetesClient site : CLIENTS.subList(0, 2)) {
-            new PiraeusPlayer(site).createSatellites();
-        }
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () ->
-                                assertThat(preflight("Observing"))
-                                        .contains("placement ok", "nodes ok")
-                                        .doesNotContain(
-                                                "failed", "tiebreaker", "placement warning"));
-    }
+  @Test
+  @Order(7)
+  void the_preflight_fails_a_wrong_setup_and_only_warns_an_active_deployment() throws Exception {
+    kubectl("cluster1", "delete storageclass linstor-geo");
+    create(
+        "cluster1",
+        storageClass(
+            "old", "linstor.csi.linbit.com", "placementCount: '2', replicasOnDifferent: site"));
+    create(
+        "cluster2",
+        "{apiVersion: v1, kind: Node, metadata: {name: cluster1-a, labels: {linbit.com/hostname: cluster1-a}}}");
+    create(
+        "cluster2",
+        "{apiVersion: v1, kind: Pod, metadata: {name: affinity, labels: {app.kubernetes.io/component: linstor-affinity-controller}}, spec: {containers: [{name: c, image: none}]}}");
+    kubectl(
+        "cluster3",
+        "-n piraeus-datastore " + PlaybooksIT.createDeployment("linstor-affinity-controller"));
+    kubectl(
+        "cluster3",
+        "patch linstorsatellite cluster3-a --type=merge -p '{\"spec\":{\"patches\":[]}}'");
+    assertThat(preflight("Observing"))
+        .contains(
+            "placement failed: storage class old",
+            "nodes failed: both sites have nodes named cluster1-a")
+        .contains(
+            "tiebreaker warning: LINSTOR satellites on the quorum cluster use the pod network")
+        .contains("runs at this site (default/affinity) and on the quorum cluster");
+    assertThat(preflight("Active"))
+        .contains("placement warning: storage class old", "nodes warning")
+        .doesNotContain("failed");
+  }
 
-    /** Runs the printed command, while pods become ready and Piraeus reports its state. */
-    private static String playbook(String more) throws Exception {
-        FutureTask<String> run = new FutureTask<>(() -> shell.type(command(more)));
-        Thread.startVirtualThread(run);
-        await().atMost(Duration.ofMinutes(11))
-                .pollInterval(Duration.ofSeconds(1))
-                // A CRD is served a moment after its creation.
-                .ignoreExceptionsInstanceOf(KubernetesClientException.class)
-                .until(
-                        () -> {
-                            CLIENTS.forEach(client -> new PiraeusPlayer(client).reconcile());
-                            KubernetesClient quorum = CLIENTS.getLast();
-                            for (Deployment one :
-                                    quorum.apps()
-                                            .deployments()
-                                            .inNamespace("site-recovery")
-                                            .list()
-                                            .getItems()) {
-                                if (one.getStatus() == null
-                                        || one.getStatus().getReadyReplicas() == null) {
-                                    ChartPods.reportReady(quorum, one);
-                                }
-                            }
-                            return run.isDone();
-                        });
-        return run.get();
+  @Test
+  @Order(8)
+  void a_role_from_an_earlier_release_still_passes() throws Exception {
+    for (KubernetesClient site : CLIENTS.subList(0, 2)) {
+      site.rbac()
+          .clusterRoles()
+          .withName("siterecovery-control-plane-workload")
+          .edit(
+              role -> {
+                role.getRules().removeIf(rule -> rule.getApiGroups().contains("piraeus.io"));
+                return role;
+              });
     }
+    // An API server applies a changed role a moment later.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(preflight("Active"))
+                    .contains(
+                        "satellites unknown: the LinstorSatellites cannot be listed", "rights ok")
+                    .doesNotContain("failed"));
+  }
 
-    private static String refused(String more) throws Exception {
-        String output = shell.type("! " + command(more));
-        assertThat(output).contains("Nothing was changed.");
-        return output;
-    }
+  @Test
+  @Order(9)
+  void a_lost_controller_is_not_replaced_by_an_empty_one() throws Exception {
+    kubectl("cluster3", "delete linstorcluster linstorcluster");
+    assertThat(refused("-e linstor_layout=two-sites"))
+        .contains("A new controller would not know their volumes")
+        .contains("Add -e linstor_layout=tie-breaker");
+  }
 
-    private static String command(String more) throws Exception {
-        return PrintedCommands.of("docs/install.md")
-                        .startingWith("ansible-playbook site-recovery-infra.yml")
-                        .getFirst()
-                + " -e kafka_security_protocol=PLAINTEXT -e @"
-                + home.resolve("linstor.yaml")
-                + " "
-                + more;
+  @Test
+  @Order(10)
+  void the_manifests_can_be_applied_by_hand() throws Exception {
+    for (String cluster : NAMES) {
+      kubectl(
+          cluster,
+          "delete linstorclusters,linstorsatelliteconfigurations,linstorsatellites,storageclasses --all");
     }
+    kubectl("cluster2", "delete node cluster1-a");
+    kubectl("cluster2", "apply -f deploy/rbac-workload.yaml");
+    kubectl("cluster1", "apply -f deploy/rbac-workload.yaml");
+    shell.type(
+        PrintedCommands.block(PAGE, "deploy/linstor/site.yaml")
+            .replace(" apply ", " apply --validate=strict "));
+    for (KubernetesClient site : CLIENTS.subList(0, 2)) {
+      new PiraeusPlayer(site).createSatellites();
+    }
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(preflight("Observing"))
+                    .contains("placement ok", "nodes ok")
+                    .doesNotContain("failed", "tiebreaker", "placement warning"));
+  }
 
-    /** The findings at both sites, without those about the agents, which do not run here. */
-    private static String preflight(String phase) throws Exception {
-        JsonNode zone =
-                KubernetesJson.mapper()
-                        .readTree(
-                                kubectl("cluster3", "-n dr-prod get protectionzone prod -o json"));
-        zone.withObject("/status").put("phase", phase);
-        String token =
-                kubectl("cluster3", "-n site-recovery create token siterecovery-tenant-manager")
-                        .strip();
-        String account =
-                SERVERS.getLast()
-                        .administrator("unused")
-                        .replaceFirst("client-certificate-data: \\S+", "token: " + token)
-                        .replaceFirst("(?m)^ *client-key-data: .*\n?", "");
-        return new TenantManagerPreflight(VERTX, account).of(zone);
-    }
+  /** Runs the printed command, while pods become ready and Piraeus reports its state. */
+  private static String playbook(String more) throws Exception {
+    FutureTask<String> run = new FutureTask<>(() -> shell.type(command(more)));
+    Thread.startVirtualThread(run);
+    await()
+        .atMost(Duration.ofMinutes(11))
+        .pollInterval(Duration.ofSeconds(1))
+        // A CRD is served a moment after its creation.
+        .ignoreExceptionsInstanceOf(KubernetesClientException.class)
+        .until(
+            () -> {
+              CLIENTS.forEach(client -> new PiraeusPlayer(client).reconcile());
+              KubernetesClient quorum = CLIENTS.getLast();
+              for (Deployment one :
+                  quorum.apps().deployments().inNamespace("site-recovery").list().getItems()) {
+                if (one.getStatus() == null || one.getStatus().getReadyReplicas() == null) {
+                  ChartPods.reportReady(quorum, one);
+                }
+              }
+              return run.isDone();
+            });
+    return run.get();
+  }
 
-    private static String storageClass(String name, String provisioner, String parameters) {
-        return "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: %s}, provisioner: %s, parameters: {%s}}"
-                .formatted(name, provisioner, parameters);
-    }
+  private static String refused(String more) throws Exception {
+    String output = shell.type("! " + command(more));
+    assertThat(output).contains("Nothing was changed.");
+    return output;
+  }
 
-    private static List<Long> writes() {
-        return SERVERS.stream().map(server -> server.writesOf("admin")).toList();
-    }
+  private static String command(String more) throws Exception {
+    return PrintedCommands.of("docs/install.md")
+            .startingWith("ansible-playbook site-recovery-infra.yml")
+            .getFirst()
+        + " -e kafka_security_protocol=PLAINTEXT -e @"
+        + home.resolve("linstor.yaml")
+        + " "
+        + more;
+  }
 
-    private static void create(String cluster, String yaml) throws Exception {
-        kubectl(cluster, "create -f - <<'END'\n---\n" + yaml + "\nEND");
-    }
+  /** The findings at both sites, without those about the agents, which do not run here. */
+  private static String preflight(String phase) throws Exception {
+    JsonNode zone =
+        KubernetesJson.mapper()
+            .readTree(kubectl("cluster3", "-n dr-prod get protectionzone prod -o json"));
+    zone.withObject("/status").put("phase", phase);
+    String token =
+        kubectl("cluster3", "-n site-recovery create token siterecovery-tenant-manager").strip();
+    String account =
+        SERVERS
+            .getLast()
+            .administrator("unused")
+            .replaceFirst("client-certificate-data: \\S+", "token: " + token)
+            .replaceFirst("(?m)^ *client-key-data: .*\n?", "");
+    return new TenantManagerPreflight(VERTX, account).of(zone);
+  }
 
-    private static String field(String cluster, String object, String path) throws Exception {
-        return kubectl(cluster, "get " + object + " -o 'jsonpath={" + path + "}'");
-    }
+  private static String storageClass(String name, String provisioner, String parameters) {
+    return "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: %s}, provisioner: %s, parameters: {%s}}"
+        .formatted(name, provisioner, parameters);
+  }
 
-    private static String kubectl(String cluster, String arguments) throws Exception {
-        return shell.type("kubectl --kubeconfig ~/.kube/config-" + cluster + " " + arguments);
-    }
+  private static List<Long> writes() {
+    return SERVERS.stream().map(server -> server.writesOf("admin")).toList();
+  }
+
+  private static void create(String cluster, String yaml) throws Exception {
+    kubectl(cluster, "create -f - <<'END'\n---\n" + yaml + "\nEND");
+  }
+
+  private static String field(String cluster, String object, String path) throws Exception {
+    return kubectl(cluster, "get " + object + " -o 'jsonpath={" + path + "}'");
+  }
+
+  private static String kubectl(String cluster, String arguments) throws Exception {
+    return shell.type("kubectl --kubeconfig ~/.kube/config-" + cluster + " " + arguments);
+  }
 }

@@ -36,78 +36,70 @@ import java.util.stream.Collectors;
  */
 record TenantManagerPreflight(Vertx vertx, String kubeconfig) {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
 
-    /** One line for each finding at either site: {@code check outcome: message}. */
-    String of(JsonNode zone) throws Exception {
-        CompletableFuture<String> findings = new CompletableFuture<>();
-        vertx.deployVerticle(
-                        _ -> Future.succeededFuture(findings.complete(run(zone))),
-                        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
-                .onFailure(findings::completeExceptionally);
-        return findings.get();
+  /** One line for each finding at either site: {@code check outcome: message}. */
+  String of(JsonNode zone) throws Exception {
+    CompletableFuture<String> findings = new CompletableFuture<>();
+    vertx
+        .deployVerticle(
+            _ -> Future.succeededFuture(findings.complete(run(zone))),
+            new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+        .onFailure(findings::completeExceptionally);
+    return findings.get();
+  }
+
+  private String run(JsonNode zone) throws Exception {
+    Clock clock = Clock.systemUTC();
+    try (KubernetesCluster quorum =
+        KubernetesCluster.of(
+            vertx,
+            "quorum",
+            KubeconfigReader.read(kubeconfig.getBytes(StandardCharsets.UTF_8)),
+            DEADLINE,
+            null)) {
+      ClusterChecks checks =
+          new ClusterChecks(
+              new Quorum(quorum, new DeletionEvents(quorum, "site-recovery", clock)),
+              new Inspection(vertx, DEADLINE, permissions(), clock),
+              new AgentHeartbeats((_, _, _) -> new EmptyTopic()),
+              new AddressRules(List.of(), List.<Cidr>of()),
+              clock);
+      TenantPolicy loopback =
+          new TenantPolicy("pooled", "C", List.of("127.0.0.0/8"), Limits.DEFAULTS, false);
+      return checks.preflight(zone.at("/metadata/name").asText(), zone, loopback).values().stream()
+          .flatMap(List::stream)
+          .filter(finding -> finding.check() != Check.AGENTS)
+          .map(one -> one.check().word() + " " + one.outcome().word() + ": " + one.message())
+          .collect(Collectors.joining("\n"));
+    }
+  }
+
+  private static List<RequiredPermission> permissions() throws IOException {
+    try (var documents =
+        new YAMLMapper()
+            .readerFor(JsonNode.class)
+            .<JsonNode>readValues(Path.of("../deploy/rbac-workload.yaml").toFile())) {
+      return documents.readAll().stream()
+          .filter(document -> document.path("kind").asText().equals("ClusterRole"))
+          .flatMap(role -> RequiredPermission.of(role).stream())
+          .toList();
+    }
+  }
+
+  private record EmptyTopic() implements Subscription {
+
+    @Override
+    public Future<Void> caughtUp() {
+      return Future.succeededFuture();
     }
 
-    private String run(JsonNode zone) throws Exception {
-        Clock clock = Clock.systemUTC();
-        try (KubernetesCluster quorum =
-                KubernetesCluster.of(
-                        vertx,
-                        "quorum",
-                        KubeconfigReader.read(kubeconfig.getBytes(StandardCharsets.UTF_8)),
-                        DEADLINE,
-                        null)) {
-            ClusterChecks checks =
-                    new ClusterChecks(
-                            new Quorum(quorum, new DeletionEvents(quorum, "site-recovery", clock)),
-                            new Inspection(vertx, DEADLINE, permissions(), clock),
-                            new AgentHeartbeats((_, _, _) -> new EmptyTopic()),
-                            new AddressRules(List.of(), List.<Cidr>of()),
-                            clock);
-            TenantPolicy loopback =
-                    new TenantPolicy("pooled", "C", List.of("127.0.0.0/8"), Limits.DEFAULTS, false);
-            return checks
-                    .preflight(zone.at("/metadata/name").asText(), zone, loopback)
-                    .values()
-                    .stream()
-                    .flatMap(List::stream)
-                    .filter(finding -> finding.check() != Check.AGENTS)
-                    .map(
-                            one ->
-                                    one.check().word()
-                                            + " "
-                                            + one.outcome().word()
-                                            + ": "
-                                            + one.message())
-                    .collect(Collectors.joining("\n"));
-        }
+    @Override
+    public long position() {
+      return 0;
     }
 
-    private static List<RequiredPermission> permissions() throws IOException {
-        try (var documents =
-                new YAMLMapper()
-                        .readerFor(JsonNode.class)
-                        .<JsonNode>readValues(Path.of("../deploy/rbac-workload.yaml").toFile())) {
-            return documents.readAll().stream()
-                    .filter(document -> document.path("kind").asText().equals("ClusterRole"))
-                    .flatMap(role -> RequiredPermission.of(role).stream())
-                    .toList();
-        }
-    }
-
-    private record EmptyTopic() implements Subscription {
-
-        @Override
-        public Future<Void> caughtUp() {
-            return Future.succeededFuture();
-        }
-
-        @Override
-        public long position() {
-            return 0;
-        }
-
-        @Override
-        public void close() {}
-    }
+    @Override
+    public void close() {}
+  }
 }

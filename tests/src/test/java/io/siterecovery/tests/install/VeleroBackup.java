@@ -18,69 +18,69 @@ import java.util.stream.Stream;
  */
 record VeleroBackup(String namespace, List<JsonNode> objects) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Restored in this order; all other kinds follow by their names. */
-    private static final List<String> FIRST =
-            List.of("Namespace", "Role", "ServiceAccount", "RoleBinding", "Secret", "ConfigMap");
+  /** Restored in this order; all other kinds follow by their names. */
+  private static final List<String> FIRST =
+      List.of("Namespace", "Role", "ServiceAccount", "RoleBinding", "Secret", "ConfigMap");
 
-    private static final List<String> NOT_KEPT =
-            List.of(
-                    "uid",
-                    "resourceVersion",
-                    "generation",
-                    "creationTimestamp",
-                    "deletionTimestamp",
-                    "deletionGracePeriodSeconds",
-                    "ownerReferences");
+  private static final List<String> NOT_KEPT =
+      List.of(
+          "uid",
+          "resourceVersion",
+          "generation",
+          "creationTimestamp",
+          "deletionTimestamp",
+          "deletionGracePeriodSeconds",
+          "ownerReferences");
 
-    static VeleroBackup of(HelmCli cluster, String namespace) throws Exception {
-        String kinds =
-                "$(kubectl api-resources --namespaced --verbs=list,create -o name"
-                        + " | grep -v ^events | paste -sd,)";
-        List<JsonNode> objects = new ArrayList<>();
-        for (String what : List.of("namespaces " + namespace, kinds + " -n " + namespace)) {
-            JsonNode read =
-                    JSON.readTree(cluster.type("kubectl get " + what + " -o json 2> /dev/null"));
-            (read.has("items") ? read.path("items").valueStream() : Stream.of(read))
-                    .forEach(objects::add);
-        }
-        objects.sort(Comparator.comparing(VeleroBackup::location));
-        return new VeleroBackup(namespace, objects);
+  static VeleroBackup of(HelmCli cluster, String namespace) throws Exception {
+    String kinds =
+        "$(kubectl api-resources --namespaced --verbs=list,create -o name"
+            + " | grep -v ^events | paste -sd,)";
+    List<JsonNode> objects = new ArrayList<>();
+    for (String what : List.of("namespaces " + namespace, kinds + " -n " + namespace)) {
+      JsonNode read = JSON.readTree(cluster.type("kubectl get " + what + " -o json 2> /dev/null"));
+      (read.has("items") ? read.path("items").valueStream() : Stream.of(read))
+          .forEach(objects::add);
     }
+    objects.sort(Comparator.comparing(VeleroBackup::location));
+    return new VeleroBackup(namespace, objects);
+  }
 
-    private static String location(JsonNode object) {
-        String kind = object.path("kind").asText();
-        int first = FIRST.indexOf(kind);
-        return first < 0 ? kind : String.valueOf(first);
-    }
+  private static String location(JsonNode object) {
+    String kind = object.path("kind").asText();
+    int first = FIRST.indexOf(kind);
+    return first < 0 ? kind : String.valueOf(first);
+  }
 
-    /** Deletes the namespace with everything in it. */
-    void lose(HelmCli cluster) throws Exception {
-        cluster.type(
-                """
-                for object in $(kubectl get failovers,groupownerships,protectionzones -n %1$s -o name); do
-                    kubectl patch $object -n %1$s --type=merge -p '{"metadata": {"finalizers": null}}'
-                done
-                kubectl delete namespace %1$s
-                """
-                        .formatted(namespace));
-    }
+  /** Deletes the namespace with everything in it. */
+  void lose(HelmCli cluster) throws Exception {
+    cluster.type(
+        """
+        for object in $(kubectl get failovers,groupownerships,protectionzones -n %1$s -o name); do
+            kubectl patch $object -n %1$s --type=merge -p '{"metadata": {"finalizers": null}}'
+        done
+        kubectl delete namespace %1$s
+        """
+            .formatted(namespace));
+  }
 
-    void restore(HelmCli cluster, Path dir) throws Exception {
-        ObjectNode list = JSON.createObjectNode().put("apiVersion", "v1").put("kind", "List");
-        for (JsonNode object : objects) {
-            ObjectNode restored = object.deepCopy();
-            restored.remove("status");
-            restored.withObject("/metadata").remove(NOT_KEPT);
-            restored.withObject("/metadata/labels")
-                    .put("velero.io/backup-name", "site-recovery")
-                    .put("velero.io/restore-name", "site-recovery-20260101000000");
-            list.withArray("items").add(restored);
-        }
-        Path file = Files.writeString(dir.resolve("backup.json"), list.toString());
-        assertThat(cluster.type("kubectl create -f " + file + " 2>&1 || true").lines())
-                .allMatch(line -> line.endsWith(" created") || line.endsWith(" already exists"))
-                .anyMatch(line -> line.startsWith("groupownership"));
+  void restore(HelmCli cluster, Path dir) throws Exception {
+    ObjectNode list = JSON.createObjectNode().put("apiVersion", "v1").put("kind", "List");
+    for (JsonNode object : objects) {
+      ObjectNode restored = object.deepCopy();
+      restored.remove("status");
+      restored.withObject("/metadata").remove(NOT_KEPT);
+      restored
+          .withObject("/metadata/labels")
+          .put("velero.io/backup-name", "site-recovery")
+          .put("velero.io/restore-name", "site-recovery-20260101000000");
+      list.withArray("items").add(restored);
     }
+    Path file = Files.writeString(dir.resolve("backup.json"), list.toString());
+    assertThat(cluster.type("kubectl create -f " + file + " 2>&1 || true").lines())
+        .allMatch(line -> line.endsWith(" created") || line.endsWith(" already exists"))
+        .anyMatch(line -> line.startsWith("groupownership"));
+  }
 }

@@ -20,52 +20,48 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Creates users and rights with the admin client, which works with any broker. */
 final class Access {
 
-    static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
+  static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
 
-    private final Admin admin;
+  private final Admin admin;
 
-    Access(Admin admin) {
-        this.admin = admin;
-    }
+  Access(Admin admin) {
+    this.admin = admin;
+  }
 
-    void user(String name, String password) throws Exception {
-        KafkaContract.get(
-                admin.alterUserScramCredentials(
-                                List.of(
-                                        new UserScramCredentialUpsertion(
-                                                name,
-                                                new ScramCredentialInfo(MECHANISM, 4096),
-                                                password)))
-                        .all());
-    }
+  void user(String name, String password) throws Exception {
+    KafkaContract.get(
+        admin
+            .alterUserScramCredentials(
+                List.of(
+                    new UserScramCredentialUpsertion(
+                        name, new ScramCredentialInfo(MECHANISM, 4096), password)))
+            .all());
+  }
 
-    void allow(String user, ResourceType type, String prefix, AclOperation operation)
-            throws Exception {
-        KafkaContract.get(
-                admin.createAcls(
-                                List.of(
-                                        new AclBinding(
-                                                new ResourcePattern(
-                                                        type, prefix, PatternType.PREFIXED),
-                                                new AccessControlEntry(
-                                                        "User:" + user,
-                                                        "*",
-                                                        operation,
-                                                        AclPermissionType.ALLOW))))
-                        .all());
-    }
+  void allow(String user, ResourceType type, String prefix, AclOperation operation)
+      throws Exception {
+    KafkaContract.get(
+        admin
+            .createAcls(
+                List.of(
+                    new AclBinding(
+                        new ResourcePattern(type, prefix, PatternType.PREFIXED),
+                        new AccessControlEntry(
+                            "User:" + user, "*", operation, AclPermissionType.ALLOW))))
+            .all());
+  }
 
-    /** By default the cleaner runs only every 15 seconds. */
-    void cleanOften() throws Exception {
-        KafkaContract.get(
-                admin.incrementalAlterConfigs(
-                                Map.of(
-                                        new ConfigResource(ConfigResource.Type.BROKER, ""),
-                                        List.of(
-                                                new AlterConfigOp(
-                                                        new ConfigEntry(
-                                                                "log.cleaner.backoff.ms", "200"),
-                                                        AlterConfigOp.OpType.SET))))
-                        .all());
-    }
+  /** By default the cleaner runs only every 15 seconds. */
+  void cleanOften() throws Exception {
+    KafkaContract.get(
+        admin
+            .incrementalAlterConfigs(
+                Map.of(
+                    new ConfigResource(ConfigResource.Type.BROKER, ""),
+                    List.of(
+                        new AlterConfigOp(
+                            new ConfigEntry("log.cleaner.backoff.ms", "200"),
+                            AlterConfigOp.OpType.SET))))
+            .all());
+  }
 }

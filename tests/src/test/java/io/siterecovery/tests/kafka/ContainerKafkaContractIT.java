@@ -6,9 +6,9 @@ import java.nio.file.Path;
 
 /** The contract with Kafka's own image, if a container engine is available. */
 class ContainerKafkaContractIT extends KafkaContract {
-    @Override
-    TestKafka start(Path dir) {
-        assumeTrue(ContainerBroker.isAvailable(), "no container engine provides Kafka's image");
-        return TestKafka.start(dir);
-    }
+  @Override
+  TestKafka start(Path dir) {
+    assumeTrue(ContainerBroker.isAvailable(), "no container engine provides Kafka's image");
+    return TestKafka.start(dir);
+  }
 }

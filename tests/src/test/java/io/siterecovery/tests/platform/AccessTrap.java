@@ -17,69 +17,69 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class AccessTrap implements AutoCloseable {
 
-    private final ServerSocket listener = new ServerSocket(0);
-    private final Path pipe;
-    private final Path made;
-    private final List<String> sprung = new CopyOnWriteArrayList<>();
-    private volatile boolean closed;
+  private final ServerSocket listener = new ServerSocket(0);
+  private final Path pipe;
+  private final Path made;
+  private final List<String> sprung = new CopyOnWriteArrayList<>();
+  private volatile boolean closed;
 
-    AccessTrap(Path dir) throws Exception {
-        pipe = dir.resolve("pipe");
-        made = dir.resolve("made");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-        Thread.ofPlatform().daemon().name("trap-calls").start(this::awaitCalls);
-        Thread.ofPlatform().daemon().name("trap-reads").start(this::awaitReader);
-    }
+  AccessTrap(Path dir) throws Exception {
+    pipe = dir.resolve("pipe");
+    made = dir.resolve("made");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Thread.ofPlatform().daemon().name("trap-calls").start(this::awaitCalls);
+    Thread.ofPlatform().daemon().name("trap-reads").start(this::awaitReader);
+  }
 
-    int port() {
-        return listener.getLocalPort();
-    }
+  int port() {
+    return listener.getLocalPort();
+  }
 
-    /** The file must not be read. */
-    Path file() {
-        return pipe;
-    }
+  /** The file must not be read. */
+  Path file() {
+    return pipe;
+  }
 
-    /** The file does not exist, unless a program was made to {@code touch} it. */
-    Path made() {
-        return made;
-    }
+  /** The file does not exist, unless a program was made to {@code touch} it. */
+  Path made() {
+    return made;
+  }
 
-    List<String> sprung() {
-        List<String> all = new ArrayList<>(sprung);
-        if (Files.exists(made)) {
-            all.add("a command was carried out");
-        }
-        return all;
+  List<String> sprung() {
+    List<String> all = new ArrayList<>(sprung);
+    if (Files.exists(made)) {
+      all.add("a command was carried out");
     }
+    return all;
+  }
 
-    @Override
-    public void close() throws IOException {
-        closed = true;
-        listener.close();
-        // Releases the thread that waits for a reader.
-        Files.newInputStream(pipe).close();
-    }
+  @Override
+  public void close() throws IOException {
+    closed = true;
+    listener.close();
+    // Releases the thread that waits for a reader.
+    Files.newInputStream(pipe).close();
+  }
 
-    private void awaitCalls() {
-        while (!closed) {
-            try (Socket call = listener.accept()) {
-                sprung.add("a call from " + call.getRemoteSocketAddress());
-            } catch (IOException e) {
-                return;
-            }
-        }
+  private void awaitCalls() {
+    while (!closed) {
+      try (Socket call = listener.accept()) {
+        sprung.add("a call from " + call.getRemoteSocketAddress());
+      } catch (IOException e) {
+        return;
+      }
     }
+  }
 
-    /** A pipe opens for its writer when a reader opens it. */
-    private void awaitReader() {
-        try {
-            Files.newOutputStream(pipe).close();
-            if (!closed) {
-                sprung.add("the file was read");
-            }
-        } catch (IOException e) {
-            sprung.add(e.toString());
-        }
+  /** A pipe opens for its writer when a reader opens it. */
+  private void awaitReader() {
+    try {
+      Files.newOutputStream(pipe).close();
+      if (!closed) {
+        sprung.add("the file was read");
+      }
+    } catch (IOException e) {
+      sprung.add(e.toString());
     }
+  }
 }

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 class RealRoleWritesIT extends RoleWritesIT {
 
-    @Override
-    TestCluster cluster(Path dir) throws Exception {
-        return RealCluster.start("quorum", dir);
-    }
+  @Override
+  TestCluster cluster(Path dir) throws Exception {
+    return RealCluster.start("quorum", dir);
+  }
 }

@@ -44,202 +44,198 @@ import org.apache.kafka.common.KafkaFuture;
  */
 final class TenantManagerProcess implements AutoCloseable {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(20);
-    private static final Set<String> KUBERNETES_WRITES =
-            Set.of("create", "update", "patch", "delete", "deletecollection");
-    private static final Set<String> KAFKA_WRITES =
-            Set.of(
-                    "createTopics",
-                    "deleteTopics",
-                    "createAcls",
-                    "deleteAcls",
-                    "alterClientQuotas",
-                    "alterUserScramCredentials",
-                    "deleteConsumerGroups");
+  private static final Duration DEADLINE = Duration.ofSeconds(20);
+  private static final Set<String> KUBERNETES_WRITES =
+      Set.of("create", "update", "patch", "delete", "deletecollection");
+  private static final Set<String> KAFKA_WRITES =
+      Set.of(
+          "createTopics",
+          "deleteTopics",
+          "createAcls",
+          "deleteAcls",
+          "alterClientQuotas",
+          "alterUserScramCredentials",
+          "deleteConsumerGroups");
 
-    private final Vertx vertx = Vertx.vertx();
-    private final KubernetesCluster quorum;
-    private final KafkaAccess kafka;
-    private final DeploymentReconciler steward;
-    private final Context context;
-    private final Ahead clock = new Ahead();
-    private volatile WriteBudget fate = WriteBudget.eternal();
+  private final Vertx vertx = Vertx.vertx();
+  private final KubernetesCluster quorum;
+  private final KafkaAccess kafka;
+  private final DeploymentReconciler steward;
+  private final Context context;
+  private final Ahead clock = new Ahead();
+  private volatile WriteBudget fate = WriteBudget.eternal();
 
-    /** The system's clock, as far ahead as a test says. */
-    private static final class Ahead extends Clock {
+  /** The system's clock, as far ahead as a test says. */
+  private static final class Ahead extends Clock {
 
-        private volatile Duration by = Duration.ZERO;
+    private volatile Duration by = Duration.ZERO;
 
-        @Override
-        public Instant instant() {
-            return Instant.now().plus(by);
-        }
-
-        @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            return this;
-        }
-    }
-
-    /**
-     * @param run different for each run
-     */
-    TenantManagerProcess(TwoSites world, Configuration configuration, int run) throws Exception {
-        String user = "steward-" + run;
-        world.quorum
-                .faults()
-                .evaluatedBy((who, verb, resource) -> evaluate(who, user, verb, resource));
-        byte[] kubeconfig =
-                world.quorum.kubeconfig(user, "system:masters").getBytes(StandardCharsets.UTF_8);
-        quorum =
-                KubernetesCluster.of(
-                        vertx, "quorum", KubeconfigReader.read(kubeconfig), DEADLINE, null);
-        DeletionEvents deletions =
-                new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
-        Quorum quorumCluster = new Quorum(quorum, deletions);
-        kafka =
-                new KafkaAccess(
-                        vertx,
-                        configuration.kafka(),
-                        mortal(Admin.create(Map.copyOf(world.kafka().adminProperties()))),
-                        1,
-                        deletions);
-        context = virtualThreads(vertx);
-        ClusterChecks checks =
-                new ClusterChecks(
-                        quorumCluster,
-                        new Inspection(vertx, DEADLINE, List.of(), clock),
-                        new AgentHeartbeats(world.events.reader()),
-                        new AddressRules(List.of(), List.of()),
-                        clock);
-        steward =
-                new DeploymentReconciler(
-                        vertx,
-                        context,
-                        quorumCluster,
-                        kafka,
-                        checks,
-                        configuration,
-                        new SimpleMeterRegistry(),
-                        clock);
-        context.runOnContext(_ -> steward.start());
-    }
-
-    void dieAt(int write, boolean thatIsDone) {
-        fate = new WriteBudget(write, thatIsDone);
-    }
-
-    /**
-     * Ends the process at the first write of this kind.
-     *
-     * @param verb in Kubernetes' words
-     * @param thatIsDone whether the write takes effect before the process ends
-     */
-    void dieAt(String verb, String resource, boolean thatIsDone) {
-        fate = new WriteBudget(verb + " " + resource, thatIsDone);
-    }
-
-    void passTime(Duration time) {
-        clock.by = clock.by.plus(time);
-    }
-
-    void liveOn() {
-        fate = WriteBudget.eternal();
-    }
-
-    boolean isDead() {
-        return fate.isDead();
-    }
-
-    /** Accepts an order like the API. */
-    void accept(DeploymentRequest request) throws Exception {
-        CompletableFuture<Boolean> accepted = new CompletableFuture<>();
-        context.runOnContext(
-                _ -> {
-                    try {
-                        steward.accept(request, Map.of());
-                        accepted.complete(true);
-                    } catch (RuntimeException e) {
-                        accepted.completeExceptionally(e);
-                    }
-                });
-        accepted.get(30, TimeUnit.SECONDS);
+    @Override
+    public Instant instant() {
+      return Instant.now().plus(by);
     }
 
     @Override
-    public void close() throws TimeoutException {
-        steward.stop();
-        quorum.close();
-        kafka.close();
-        vertx.close().await(10, TimeUnit.SECONDS);
+    public ZoneId getZone() {
+      return ZoneOffset.UTC;
     }
 
-    private Fault evaluate(String who, String user, String verb, String resource) {
-        if (!who.startsWith("steward-")
-                || !KUBERNETES_WRITES.contains(verb)
-                || resource.endsWith("reviews")
-                || resource.equals("events")) {
-            return null;
-        }
-        WriteBudget.Outcome outcome =
-                who.equals(user)
-                        ? fate.nextWrite(verb + " " + resource)
-                        : WriteBudget.Outcome.NOT_DONE;
-        return switch (outcome) {
-            case DONE -> null;
-            case DONE_AND_NOT_HEARD -> new Fault.TimeoutAfter();
-            case NOT_DONE -> new Fault.TimeoutBefore();
-        };
+    @Override
+    public Clock withZone(ZoneId zone) {
+      return this;
     }
+  }
 
-    private Admin mortal(Admin admin) {
-        return (Admin)
-                Proxy.newProxyInstance(
-                        Admin.class.getClassLoader(),
-                        new Class<?>[] {Admin.class},
-                        (_, method, arguments) -> {
-                            if (!KAFKA_WRITES.contains(method.getName())) {
-                                return call(admin, method, arguments);
-                            }
-                            WriteBudget.Outcome outcome = fate.nextWrite(method.getName());
-                            if (outcome == WriteBudget.Outcome.NOT_DONE) {
-                                throw new IllegalStateException("dead");
-                            }
-                            Object result = call(admin, method, arguments);
-                            if (outcome == WriteBudget.Outcome.DONE_AND_NOT_HEARD) {
-                                Method all = result.getClass().getMethod("all");
-                                ((KafkaFuture<?>) call(result, all)).get(20, TimeUnit.SECONDS);
-                                throw new IllegalStateException("dead");
-                            }
-                            return result;
-                        });
-    }
+  /**
+   * @param run different for each run
+   */
+  TenantManagerProcess(TwoSites world, Configuration configuration, int run) throws Exception {
+    String user = "steward-" + run;
+    world.quorum.faults().evaluatedBy((who, verb, resource) -> evaluate(who, user, verb, resource));
+    byte[] kubeconfig =
+        world.quorum.kubeconfig(user, "system:masters").getBytes(StandardCharsets.UTF_8);
+    quorum =
+        KubernetesCluster.of(vertx, "quorum", KubeconfigReader.read(kubeconfig), DEADLINE, null);
+    DeletionEvents deletions =
+        new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
+    Quorum quorumCluster = new Quorum(quorum, deletions);
+    kafka =
+        new KafkaAccess(
+            vertx,
+            configuration.kafka(),
+            mortal(Admin.create(Map.copyOf(world.kafka().adminProperties()))),
+            1,
+            deletions);
+    context = virtualThreads(vertx);
+    ClusterChecks checks =
+        new ClusterChecks(
+            quorumCluster,
+            new Inspection(vertx, DEADLINE, List.of(), clock),
+            new AgentHeartbeats(world.events.reader()),
+            new AddressRules(List.of(), List.of()),
+            clock);
+    steward =
+        new DeploymentReconciler(
+            vertx,
+            context,
+            quorumCluster,
+            kafka,
+            checks,
+            configuration,
+            new SimpleMeterRegistry(),
+            clock);
+    context.runOnContext(_ -> steward.start());
+  }
 
-    private static Object call(Object on, Method method, Object... arguments) throws Throwable {
-        try {
-            return method.invoke(on, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
-    }
+  void dieAt(int write, boolean thatIsDone) {
+    fate = new WriteBudget(write, thatIsDone);
+  }
 
-    private static Context virtualThreads(Vertx vertx) throws Exception {
-        CompletableFuture<Context> made = new CompletableFuture<>();
-        vertx.deployVerticle(
-                        new VerticleBase() {
-                            @Override
-                            public Future<?> start() {
-                                made.complete(context);
-                                return Future.succeededFuture();
-                            }
-                        },
-                        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
-                .await(10, TimeUnit.SECONDS);
-        return made.get();
+  /**
+   * Ends the process at the first write of this kind.
+   *
+   * @param verb in Kubernetes' words
+   * @param thatIsDone whether the write takes effect before the process ends
+   */
+  void dieAt(String verb, String resource, boolean thatIsDone) {
+    fate = new WriteBudget(verb + " " + resource, thatIsDone);
+  }
+
+  void passTime(Duration time) {
+    clock.by = clock.by.plus(time);
+  }
+
+  void liveOn() {
+    fate = WriteBudget.eternal();
+  }
+
+  boolean isDead() {
+    return fate.isDead();
+  }
+
+  /** Accepts an order like the API. */
+  void accept(DeploymentRequest request) throws Exception {
+    CompletableFuture<Boolean> accepted = new CompletableFuture<>();
+    context.runOnContext(
+        _ -> {
+          try {
+            steward.accept(request, Map.of());
+            accepted.complete(true);
+          } catch (RuntimeException e) {
+            accepted.completeExceptionally(e);
+          }
+        });
+    accepted.get(30, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void close() throws TimeoutException {
+    steward.stop();
+    quorum.close();
+    kafka.close();
+    vertx.close().await(10, TimeUnit.SECONDS);
+  }
+
+  private Fault evaluate(String who, String user, String verb, String resource) {
+    if (!who.startsWith("steward-")
+        || !KUBERNETES_WRITES.contains(verb)
+        || resource.endsWith("reviews")
+        || resource.equals("events")) {
+      return null;
     }
+    WriteBudget.Outcome outcome =
+        who.equals(user) ? fate.nextWrite(verb + " " + resource) : WriteBudget.Outcome.NOT_DONE;
+    return switch (outcome) {
+      case DONE -> null;
+      case DONE_AND_NOT_HEARD -> new Fault.TimeoutAfter();
+      case NOT_DONE -> new Fault.TimeoutBefore();
+    };
+  }
+
+  private Admin mortal(Admin admin) {
+    return (Admin)
+        Proxy.newProxyInstance(
+            Admin.class.getClassLoader(),
+            new Class<?>[] {Admin.class},
+            (_, method, arguments) -> {
+              if (!KAFKA_WRITES.contains(method.getName())) {
+                return call(admin, method, arguments);
+              }
+              WriteBudget.Outcome outcome = fate.nextWrite(method.getName());
+              if (outcome == WriteBudget.Outcome.NOT_DONE) {
+                throw new IllegalStateException("dead");
+              }
+              Object result = call(admin, method, arguments);
+              if (outcome == WriteBudget.Outcome.DONE_AND_NOT_HEARD) {
+                Method all = result.getClass().getMethod("all");
+                ((KafkaFuture<?>) call(result, all)).get(20, TimeUnit.SECONDS);
+                throw new IllegalStateException("dead");
+              }
+              return result;
+            });
+  }
+
+  private static Object call(Object on, Method method, Object... arguments) throws Throwable {
+    try {
+      return method.invoke(on, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static Context virtualThreads(Vertx vertx) throws Exception {
+    CompletableFuture<Context> made = new CompletableFuture<>();
+    vertx
+        .deployVerticle(
+            new VerticleBase() {
+              @Override
+              public Future<?> start() {
+                made.complete(context);
+                return Future.succeededFuture();
+              }
+            },
+            new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+        .await(10, TimeUnit.SECONDS);
+    return made.get();
+  }
 }

@@ -15,146 +15,144 @@ import java.util.stream.Stream;
 /** Public and protected Java types and members, as their users compile against them. */
 final class JavaSurface {
 
-    private static final List<String> PACKAGES =
-            List.of("io.siterecovery.events", "io.siterecovery.model");
-    private static final String CONTRACT = "io.siterecovery.platform";
-    private static final String OURS = "io.siterecovery.";
-    private static final List<String> OF_ANY_OBJECT = List.of("equals", "hashCode", "toString");
+  private static final List<String> PACKAGES =
+      List.of("io.siterecovery.events", "io.siterecovery.model");
+  private static final String CONTRACT = "io.siterecovery.platform";
+  private static final String OURS = "io.siterecovery.";
+  private static final List<String> OF_ANY_OBJECT = List.of("equals", "hashCode", "toString");
 
-    private final Surface surface = new Surface();
+  private final Surface surface = new Surface();
 
-    static Surface present() {
-        JavaSurface made = new JavaSurface();
-        new ClassFileImporter()
-                        .withImportOption(new WithoutTests())
-                        .importPackages(
-                                Stream.concat(PACKAGES.stream(), Stream.of(CONTRACT)).toList())
-                        .stream()
-                        .filter(JavaSurface::isStable)
-                        .map(JavaClass::reflect)
-                        .filter(JavaSurface::isVisible)
-                        .forEach(made::add);
-        return made.surface;
+  static Surface present() {
+    JavaSurface made = new JavaSurface();
+    new ClassFileImporter()
+            .withImportOption(new WithoutTests())
+            .importPackages(Stream.concat(PACKAGES.stream(), Stream.of(CONTRACT)).toList())
+            .stream()
+            .filter(JavaSurface::isStable)
+            .map(JavaClass::reflect)
+            .filter(JavaSurface::isVisible)
+            .forEach(made::add);
+    return made.surface;
+  }
+
+  private static boolean isStable(JavaClass type) {
+    return !type.getPackageName().startsWith(CONTRACT + ".")
+        && !type.getSimpleName().equals("package-info");
+  }
+
+  private static boolean isVisible(Class<?> type) {
+    return isVisible(type.getModifiers())
+        && !type.isAnonymousClass()
+        && !type.isLocalClass()
+        && (type.getDeclaringClass() == null || isVisible(type.getDeclaringClass()));
+  }
+
+  private static boolean isVisible(int modifiers) {
+    return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+  }
+
+  private void add(Class<?> type) {
+    String name = type.getName();
+    surface.offer(name, kind(type));
+    if (type.getGenericSuperclass() != null && !type.isEnum() && !type.isRecord()) {
+      surface.offer(name, "extends " + shown(type.getGenericSuperclass()));
     }
-
-    private static boolean isStable(JavaClass type) {
-        return !type.getPackageName().startsWith(CONTRACT + ".")
-                && !type.getSimpleName().equals("package-info");
+    for (Type parent : type.getGenericInterfaces()) {
+      surface.offer(name, "is a " + shown(parent));
     }
-
-    private static boolean isVisible(Class<?> type) {
-        return isVisible(type.getModifiers())
-                && !type.isAnonymousClass()
-                && !type.isLocalClass()
-                && (type.getDeclaringClass() == null || isVisible(type.getDeclaringClass()));
+    if (isClosed(type)) {
+      surface.demand(name, "no subtypes by users");
     }
+    Stream.of(type.getDeclaredFields()).forEach(field -> field(name, field));
+    Stream.of(type.getDeclaredConstructors())
+        .filter(JavaSurface::isOffered)
+        .forEach(made -> surface.offer(name, "new" + signature(made)));
+    Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
+        .filter(JavaSurface::isOffered)
+        .filter(method -> method.getDeclaringClass().getName().startsWith(OURS))
+        .filter(method -> !OF_ANY_OBJECT.contains(method.getName()))
+        .forEach(method -> method(type, method));
+  }
 
-    private static boolean isVisible(int modifiers) {
-        return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+  private static String kind(Class<?> type) {
+    if (type.isAnnotation()) {
+      return "annotation";
     }
+    if (type.isInterface()) {
+      return "interface";
+    }
+    return type.isRecord() ? "record" : type.isEnum() ? "enum" : "class";
+  }
 
-    private void add(Class<?> type) {
-        String name = type.getName();
-        surface.offer(name, kind(type));
-        if (type.getGenericSuperclass() != null && !type.isEnum() && !type.isRecord()) {
-            surface.offer(name, "extends " + shown(type.getGenericSuperclass()));
-        }
-        for (Type parent : type.getGenericInterfaces()) {
-            surface.offer(name, "is a " + shown(parent));
-        }
-        if (isClosed(type)) {
-            surface.demand(name, "no subtypes by users");
-        }
-        Stream.of(type.getDeclaredFields()).forEach(field -> field(name, field));
-        Stream.of(type.getDeclaredConstructors())
-                .filter(JavaSurface::isOffered)
-                .forEach(made -> surface.offer(name, "new" + signature(made)));
-        Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
-                .filter(JavaSurface::isOffered)
-                .filter(method -> method.getDeclaringClass().getName().startsWith(OURS))
-                .filter(method -> !OF_ANY_OBJECT.contains(method.getName()))
-                .forEach(method -> method(type, method));
-    }
+  private static boolean isClosed(Class<?> type) {
+    return type.isSealed() || type.isEnum() || Modifier.isFinal(type.getModifiers());
+  }
 
-    private static String kind(Class<?> type) {
-        if (type.isAnnotation()) {
-            return "annotation";
-        }
-        if (type.isInterface()) {
-            return "interface";
-        }
-        return type.isRecord() ? "record" : type.isEnum() ? "enum" : "class";
-    }
+  private static boolean isOffered(Executable member) {
+    return isVisible(member.getModifiers()) && !member.isSynthetic();
+  }
 
-    private static boolean isClosed(Class<?> type) {
-        return type.isSealed() || type.isEnum() || Modifier.isFinal(type.getModifiers());
+  private void field(String owner, Field field) {
+    if (isVisible(field.getModifiers()) && !field.isSynthetic()) {
+      surface.offer(
+          owner,
+          modifier(field.getModifiers())
+              + shown(field.getGenericType())
+              + " "
+              + field.getName()
+              + constant(field));
     }
+  }
 
-    private static boolean isOffered(Executable member) {
-        return isVisible(member.getModifiers()) && !member.isSynthetic();
+  /** Compilers copy the values of constants into the code that uses them. */
+  private static String constant(Field field) {
+    boolean isCopied = field.getType().isPrimitive() || field.getType() == String.class;
+    if (!isCopied || !Modifier.isStatic(field.getModifiers())) {
+      return "";
     }
+    try {
+      return " = " + field.get(null);
+    } catch (IllegalAccessException e) {
+      return "";
+    }
+  }
 
-    private void field(String owner, Field field) {
-        if (isVisible(field.getModifiers()) && !field.isSynthetic()) {
-            surface.offer(
-                    owner,
-                    modifier(field.getModifiers())
-                            + shown(field.getGenericType())
-                            + " "
-                            + field.getName()
-                            + constant(field));
-        }
+  private void method(Class<?> type, Method method) {
+    String line =
+        modifier(method.getModifiers())
+            + shown(method.getGenericReturnType())
+            + " "
+            + method.getName()
+            + signature(method);
+    surface.offer(type.getName(), line);
+    if (Modifier.isAbstract(method.getModifiers()) && !isClosed(type)) {
+      if (method.getDefaultValue() == null) {
+        // A subject of its own: a type that was closed has no implementations to break.
+        surface.demand(type.getName() + " implemented", "needs " + line);
+      } else {
+        surface.offer(type.getName(), method.getName() + " has a default");
+      }
     }
+  }
 
-    /** Compilers copy the values of constants into the code that uses them. */
-    private static String constant(Field field) {
-        boolean isCopied = field.getType().isPrimitive() || field.getType() == String.class;
-        if (!isCopied || !Modifier.isStatic(field.getModifiers())) {
-            return "";
-        }
-        try {
-            return " = " + field.get(null);
-        } catch (IllegalAccessException e) {
-            return "";
-        }
-    }
+  private static String signature(Executable member) {
+    String thrown = list(member.getGenericExceptionTypes());
+    return "("
+        + list(member.getGenericParameterTypes())
+        + ")"
+        + (thrown.isEmpty() ? "" : " throws " + thrown);
+  }
 
-    private void method(Class<?> type, Method method) {
-        String line =
-                modifier(method.getModifiers())
-                        + shown(method.getGenericReturnType())
-                        + " "
-                        + method.getName()
-                        + signature(method);
-        surface.offer(type.getName(), line);
-        if (Modifier.isAbstract(method.getModifiers()) && !isClosed(type)) {
-            if (method.getDefaultValue() == null) {
-                // A subject of its own: a type that was closed has no implementations to break.
-                surface.demand(type.getName() + " implemented", "needs " + line);
-            } else {
-                surface.offer(type.getName(), method.getName() + " has a default");
-            }
-        }
-    }
+  private static String list(Type... types) {
+    return Stream.of(types).map(JavaSurface::shown).collect(Collectors.joining(", "));
+  }
 
-    private static String signature(Executable member) {
-        String thrown = list(member.getGenericExceptionTypes());
-        return "("
-                + list(member.getGenericParameterTypes())
-                + ")"
-                + (thrown.isEmpty() ? "" : " throws " + thrown);
-    }
+  private static String modifier(int modifiers) {
+    return Modifier.isStatic(modifiers) ? "static " : "";
+  }
 
-    private static String list(Type... types) {
-        return Stream.of(types).map(JavaSurface::shown).collect(Collectors.joining(", "));
-    }
-
-    private static String modifier(int modifiers) {
-        return Modifier.isStatic(modifiers) ? "static " : "";
-    }
-
-    private static String shown(Type type) {
-        return type.getTypeName()
-                .replaceAll("\\b(java|io\\.siterecovery)\\.([a-z]+\\.)*(?=[A-Z])", "");
-    }
+  private static String shown(Type type) {
+    return type.getTypeName().replaceAll("\\b(java|io\\.siterecovery)\\.([a-z]+\\.)*(?=[A-Z])", "");
+  }
 }

@@ -27,146 +27,131 @@ import java.util.stream.Stream;
  */
 final class RecordedClusters implements AutoCloseable {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Pattern PATH =
-            Pattern.compile(
-                    "/(\\w+)/(?:api/v1|apis/[^/]+/[^/]+)(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?.*");
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Pattern PATH =
+      Pattern.compile(
+          "/(\\w+)/(?:api/v1|apis/[^/]+/[^/]+)(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?.*");
 
-    /** How the control plane responds. */
-    enum Result {
-        COMPLETED("{'state':'Completed','phase':'Completed'}"),
-        LOSSY("{'state':'Completed','dataLoss':{'verdict':'Unknown'}}"),
-        REFUSED(
-                "{'state':'Failed','phase':'Failed','result':'Refused','conditions':["
-                        + condition("Succeeded", "False")
-                        + "]}"),
-        ROLLED_BACK("{'state':'Failed','conditions':[" + condition("LockHeld", "False") + "]}"),
-        NOT_STARTED("{'state':'Failed','conditions':[" + condition("Granted", "True") + "]}"),
-        RUNNING("{}");
+  /** How the control plane responds. */
+  enum Result {
+    COMPLETED("{'state':'Completed','phase':'Completed'}"),
+    LOSSY("{'state':'Completed','dataLoss':{'verdict':'Unknown'}}"),
+    REFUSED(
+        "{'state':'Failed','phase':'Failed','result':'Refused','conditions':["
+            + condition("Succeeded", "False")
+            + "]}"),
+    ROLLED_BACK("{'state':'Failed','conditions':[" + condition("LockHeld", "False") + "]}"),
+    NOT_STARTED("{'state':'Failed','conditions':[" + condition("Granted", "True") + "]}"),
+    RUNNING("{}");
 
-        private final String status;
+    private final String status;
 
-        Result(String status) {
-            this.status = status.replace('\'', '"');
-        }
-
-        private static String condition(String type, String status) {
-            return "{'type':'%s','status':'%s','reason':'Test','message':'why'}"
-                    .formatted(type, status);
-        }
+    Result(String status) {
+      this.status = status.replace('\'', '"');
     }
 
-    private record Stored(String cluster, String plural, JsonNode object) {}
-
-    final Set<String> writes = new ConcurrentSkipListSet<>();
-    private final List<Stored> recorded = new ArrayList<>();
-    private final List<Stored> written = new CopyOnWriteArrayList<>();
-    private final HttpServer server;
-    private volatile Result result = Result.COMPLETED;
-
-    RecordedClusters(Path world, List<String> clusters) throws IOException {
-        for (String cluster : clusters) {
-            for (String line : Files.readAllLines(world.resolve(cluster + ".jsonl"))) {
-                JsonNode entry = JSON.readTree(line);
-                recorded.add(
-                        new Stored(
-                                cluster,
-                                entry.path("resource").asText().replaceFirst("\\..*", ""),
-                                entry.path("object")));
-            }
-        }
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::handle);
-        server.start();
+    private static String condition(String type, String status) {
+      return "{'type':'%s','status':'%s','reason':'Test','message':'why'}".formatted(type, status);
     }
+  }
 
-    String address(String cluster) {
-        return "http://127.0.0.1:%d/%s".formatted(server.getAddress().getPort(), cluster);
-    }
+  private record Stored(String cluster, String plural, JsonNode object) {}
 
-    void reset(Result next) {
-        result = next;
-        writes.clear();
-        written.clear();
-    }
+  final Set<String> writes = new ConcurrentSkipListSet<>();
+  private final List<Stored> recorded = new ArrayList<>();
+  private final List<Stored> written = new CopyOnWriteArrayList<>();
+  private final HttpServer server;
+  private volatile Result result = Result.COMPLETED;
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Matcher path = PATH.matcher(exchange.getRequestURI().getPath());
-            String query = String.valueOf(exchange.getRequestURI().getQuery());
-            Optional<JsonNode> response;
-            if (!path.matches() || path.group(3).endsWith("reviews")) {
-                response = Optional.of(JSON.readTree("{\"status\":{\"allowed\":true}}"));
-            } else if (query.contains("watch=true")) {
-                response = Optional.of(JSON.createObjectNode().put("type", "ERROR"));
-            } else if (exchange.getRequestMethod().equals("GET")) {
-                response = read(path, query);
-            } else {
-                response =
-                        Optional.of(
-                                write(
-                                        exchange.getRequestMethod(),
-                                        path,
-                                        JSON.readTree(exchange.getRequestBody())));
-            }
-            byte[] body = JSON.writeValueAsBytes(response.orElseGet(JSON::createObjectNode));
-            exchange.sendResponseHeaders(response.isPresent() ? 200 : 404, body.length);
-            exchange.getResponseBody().write(body);
-        }
+  RecordedClusters(Path world, List<String> clusters) throws IOException {
+    for (String cluster : clusters) {
+      for (String line : Files.readAllLines(world.resolve(cluster + ".jsonl"))) {
+        JsonNode entry = JSON.readTree(line);
+        recorded.add(
+            new Stored(
+                cluster,
+                entry.path("resource").asText().replaceFirst("\\..*", ""),
+                entry.path("object")));
+      }
     }
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::handle);
+    server.start();
+  }
 
-    private Optional<JsonNode> read(Matcher path, String query) {
-        List<JsonNode> found =
-                Stream.concat(written.stream(), recorded.stream())
-                        .filter(
-                                one ->
-                                        one.cluster.equals(path.group(1))
-                                                && one.plural.equals(path.group(3)))
-                        .map(Stored::object)
-                        .filter(
-                                one ->
-                                        !query.contains("metadata.name=")
-                                                || query.endsWith(
-                                                        "=" + one.at("/metadata/name").asText()))
-                        .filter(
-                                one ->
-                                        path.group(2) == null
-                                                || path.group(2)
-                                                        .equals(
-                                                                one.at("/metadata/namespace")
-                                                                        .asText()))
-                        .toList();
-        return path.group(4) == null
-                ? Optional.of(JSON.valueToTree(Map.of("items", found)))
-                : found.stream()
-                        .filter(one -> path.group(4).equals(one.at("/metadata/name").asText()))
-                        .findFirst();
-    }
+  String address(String cluster) {
+    return "http://127.0.0.1:%d/%s".formatted(server.getAddress().getPort(), cluster);
+  }
 
-    private JsonNode write(String method, Matcher path, JsonNode body) throws IOException {
-        boolean isDryRun =
-                body.at("/spec/dryRun").asBoolean() || path.group().contains("-dry-run-");
-        if (!isDryRun) {
-            writes.add(
-                    "%s %s %s %s"
-                            .formatted(
-                                    method,
-                                    path.group(1),
-                                    path.group(3),
-                                    body.has("kind") ? body.path("spec") : body)
-                            .strip());
-        }
-        if (!method.equals("DELETE") && body instanceof ObjectNode object) {
-            object.withObject("/metadata").put("namespace", path.group(2));
-            boolean passes = isDryRun && result != Result.REFUSED && result != Result.LOSSY;
-            object.set("status", JSON.readTree((passes ? Result.COMPLETED : result).status));
-            written.add(new Stored(path.group(1), path.group(3), object));
-        }
-        return body;
-    }
+  void reset(Result next) {
+    result = next;
+    writes.clear();
+    written.clear();
+  }
 
-    @Override
-    public void close() {
-        server.stop(0);
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Matcher path = PATH.matcher(exchange.getRequestURI().getPath());
+      String query = String.valueOf(exchange.getRequestURI().getQuery());
+      Optional<JsonNode> response;
+      if (!path.matches() || path.group(3).endsWith("reviews")) {
+        response = Optional.of(JSON.readTree("{\"status\":{\"allowed\":true}}"));
+      } else if (query.contains("watch=true")) {
+        response = Optional.of(JSON.createObjectNode().put("type", "ERROR"));
+      } else if (exchange.getRequestMethod().equals("GET")) {
+        response = read(path, query);
+      } else {
+        response =
+            Optional.of(
+                write(exchange.getRequestMethod(), path, JSON.readTree(exchange.getRequestBody())));
+      }
+      byte[] body = JSON.writeValueAsBytes(response.orElseGet(JSON::createObjectNode));
+      exchange.sendResponseHeaders(response.isPresent() ? 200 : 404, body.length);
+      exchange.getResponseBody().write(body);
     }
+  }
+
+  private Optional<JsonNode> read(Matcher path, String query) {
+    List<JsonNode> found =
+        Stream.concat(written.stream(), recorded.stream())
+            .filter(one -> one.cluster.equals(path.group(1)) && one.plural.equals(path.group(3)))
+            .map(Stored::object)
+            .filter(
+                one ->
+                    !query.contains("metadata.name=")
+                        || query.endsWith("=" + one.at("/metadata/name").asText()))
+            .filter(
+                one ->
+                    path.group(2) == null
+                        || path.group(2).equals(one.at("/metadata/namespace").asText()))
+            .toList();
+    return path.group(4) == null
+        ? Optional.of(JSON.valueToTree(Map.of("items", found)))
+        : found.stream()
+            .filter(one -> path.group(4).equals(one.at("/metadata/name").asText()))
+            .findFirst();
+  }
+
+  private JsonNode write(String method, Matcher path, JsonNode body) throws IOException {
+    boolean isDryRun = body.at("/spec/dryRun").asBoolean() || path.group().contains("-dry-run-");
+    if (!isDryRun) {
+      writes.add(
+          "%s %s %s %s"
+              .formatted(
+                  method, path.group(1), path.group(3), body.has("kind") ? body.path("spec") : body)
+              .strip());
+    }
+    if (!method.equals("DELETE") && body instanceof ObjectNode object) {
+      object.withObject("/metadata").put("namespace", path.group(2));
+      boolean passes = isDryRun && result != Result.REFUSED && result != Result.LOSSY;
+      object.set("status", JSON.readTree((passes ? Result.COMPLETED : result).status));
+      written.add(new Stored(path.group(1), path.group(3), object));
+    }
+    return body;
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
 }

@@ -18,126 +18,126 @@ import java.util.regex.Pattern;
  */
 final class Surface {
 
-    private static final String DEMAND = "! ";
-    private static final Pattern TEST_TOOL =
-            Pattern.compile("(bench|conformance|lab|sandbox|scenarios|simulate)\\b");
-    private static final Pattern LIMIT = Pattern.compile("! at (most|least) (-?[0-9.]+)( .*)?");
+  private static final String DEMAND = "! ";
+  private static final Pattern TEST_TOOL =
+      Pattern.compile("(bench|conformance|lab|sandbox|scenarios|simulate)\\b");
+  private static final Pattern LIMIT = Pattern.compile("! at (most|least) (-?[0-9.]+)( .*)?");
 
-    private static final Pattern RULE =
-            Pattern.compile("^! holds self\\.matches\\('([^'\\\\]*)'\\)$");
+  private static final Pattern RULE =
+      Pattern.compile("^! holds self\\.matches\\('([^'\\\\]*)'\\)$");
 
-    private final Map<String, Set<String>> subjects = new TreeMap<>();
+  private final Map<String, Set<String>> subjects = new TreeMap<>();
 
-    void offer(String subject, String line) {
-        of(subject).add(line);
+  void offer(String subject, String line) {
+    of(subject).add(line);
+  }
+
+  void demand(String subject, String line) {
+    of(subject).add(DEMAND + line);
+  }
+
+  private Set<String> of(String subject) {
+    return subjects.computeIfAbsent(subject, _ -> new TreeSet<>());
+  }
+
+  /** Drops the constructors of records that the last release did not promise. */
+  void dropNewConstructors(Surface released) {
+    subjects.forEach(
+        (subject, lines) -> {
+          Set<String> promised = released.subjects.getOrDefault(subject, Set.of());
+          if (lines.contains("record")) {
+            lines.removeIf(line -> line.startsWith("new(") && !promised.contains(line));
+          }
+        });
+  }
+
+  /** Drops the subcommands and options of test tools that the last release did not promise. */
+  void dropNewTestOptions(Surface released) {
+    subjects
+        .keySet()
+        .removeIf(
+            subject ->
+                TEST_TOOL.matcher(subject).lookingAt() && !released.subjects.containsKey(subject));
+  }
+
+  boolean isEmpty() {
+    return subjects.isEmpty();
+  }
+
+  /**
+   * @return one line for each break, with its subject; empty if there is none
+   */
+  static List<String> breaks(Surface released, Surface present) {
+    List<String> breaks = new ArrayList<>();
+    released.subjects.forEach(
+        (subject, before) -> {
+          Set<String> after = present.subjects.get(subject);
+          if (after == null) {
+            breaks.add(subject + ": is gone");
+            return;
+          }
+          before.stream()
+              .filter(line -> !line.startsWith(DEMAND) && !after.contains(line))
+              .forEach(line -> breaks.add(subject + ": was " + line));
+          after.stream()
+              .filter(line -> line.startsWith(DEMAND) && !isMet(line, before))
+              .forEach(line -> breaks.add(subject + ": is new: " + line));
+        });
+    return breaks;
+  }
+
+  /** True if everything that met the old demands meets this one. */
+  private static boolean isMet(String demand, Set<String> before) {
+    return before.contains(demand)
+        || before.contains(asPattern(demand))
+        || before.contains(asRequirement(demand))
+        || before.stream().anyMatch(old -> isNarrower(old, demand));
+  }
+
+  /** A pattern can also be a rule, which has a message for people. */
+  private static String asPattern(String demand) {
+    return RULE.matcher(demand).replaceFirst("! matches $1");
+  }
+
+  /**
+   * A rule that accepts every object with a field asks for no more than requiring that field did.
+   */
+  private static String asRequirement(String demand) {
+    return demand.replaceFirst(
+        "^! holds has\\(self\\.(\\w+)\\) \\|\\| has\\(self\\.\\w+\\)$", "! needs $1");
+  }
+
+  private static boolean isNarrower(String old, String demand) {
+    Matcher was = LIMIT.matcher(old);
+    Matcher is = LIMIT.matcher(demand);
+    if (!was.matches() || !is.matches() || !was.group(1).equals(is.group(1))) {
+      return false;
     }
+    int difference = new BigDecimal(was.group(2)).compareTo(new BigDecimal(is.group(2)));
+    return was.group(1).equals("most") ? difference <= 0 : difference >= 0;
+  }
 
-    void demand(String subject, String line) {
-        of(subject).add(DEMAND + line);
+  static Surface read(String text) {
+    Surface surface = new Surface();
+    String subject = "";
+    for (String line : text.lines().toList()) {
+      if (line.startsWith("  ")) {
+        surface.of(subject).add(line.substring(2));
+      } else {
+        subject = line;
+        surface.of(subject);
+      }
     }
+    return surface;
+  }
 
-    private Set<String> of(String subject) {
-        return subjects.computeIfAbsent(subject, _ -> new TreeSet<>());
-    }
-
-    /** Drops the constructors of records that the last release did not promise. */
-    void dropNewConstructors(Surface released) {
-        subjects.forEach(
-                (subject, lines) -> {
-                    Set<String> promised = released.subjects.getOrDefault(subject, Set.of());
-                    if (lines.contains("record")) {
-                        lines.removeIf(line -> line.startsWith("new(") && !promised.contains(line));
-                    }
-                });
-    }
-
-    /** Drops the subcommands and options of test tools that the last release did not promise. */
-    void dropNewTestOptions(Surface released) {
-        subjects.keySet()
-                .removeIf(
-                        subject ->
-                                TEST_TOOL.matcher(subject).lookingAt()
-                                        && !released.subjects.containsKey(subject));
-    }
-
-    boolean isEmpty() {
-        return subjects.isEmpty();
-    }
-
-    /**
-     * @return one line for each break, with its subject; empty if there is none
-     */
-    static List<String> breaks(Surface released, Surface present) {
-        List<String> breaks = new ArrayList<>();
-        released.subjects.forEach(
-                (subject, before) -> {
-                    Set<String> after = present.subjects.get(subject);
-                    if (after == null) {
-                        breaks.add(subject + ": is gone");
-                        return;
-                    }
-                    before.stream()
-                            .filter(line -> !line.startsWith(DEMAND) && !after.contains(line))
-                            .forEach(line -> breaks.add(subject + ": was " + line));
-                    after.stream()
-                            .filter(line -> line.startsWith(DEMAND) && !isMet(line, before))
-                            .forEach(line -> breaks.add(subject + ": is new: " + line));
-                });
-        return breaks;
-    }
-
-    /** True if everything that met the old demands meets this one. */
-    private static boolean isMet(String demand, Set<String> before) {
-        return before.contains(demand)
-                || before.contains(asPattern(demand))
-                || before.contains(asRequirement(demand))
-                || before.stream().anyMatch(old -> isNarrower(old, demand));
-    }
-
-    /** A pattern can also be a rule, which has a message for people. */
-    private static String asPattern(String demand) {
-        return RULE.matcher(demand).replaceFirst("! matches $1");
-    }
-
-    /**
-     * A rule that accepts every object with a field asks for no more than requiring that field did.
-     */
-    private static String asRequirement(String demand) {
-        return demand.replaceFirst(
-                "^! holds has\\(self\\.(\\w+)\\) \\|\\| has\\(self\\.\\w+\\)$", "! needs $1");
-    }
-
-    private static boolean isNarrower(String old, String demand) {
-        Matcher was = LIMIT.matcher(old);
-        Matcher is = LIMIT.matcher(demand);
-        if (!was.matches() || !is.matches() || !was.group(1).equals(is.group(1))) {
-            return false;
-        }
-        int difference = new BigDecimal(was.group(2)).compareTo(new BigDecimal(is.group(2)));
-        return was.group(1).equals("most") ? difference <= 0 : difference >= 0;
-    }
-
-    static Surface read(String text) {
-        Surface surface = new Surface();
-        String subject = "";
-        for (String line : text.lines().toList()) {
-            if (line.startsWith("  ")) {
-                surface.of(subject).add(line.substring(2));
-            } else {
-                subject = line;
-                surface.of(subject);
-            }
-        }
-        return surface;
-    }
-
-    String write() {
-        StringBuilder text = new StringBuilder();
-        subjects.forEach(
-                (subject, lines) -> {
-                    text.append(subject).append('\n');
-                    lines.forEach(line -> text.append("  ").append(line).append('\n'));
-                });
-        return text.toString();
-    }
+  String write() {
+    StringBuilder text = new StringBuilder();
+    subjects.forEach(
+        (subject, lines) -> {
+          text.append(subject).append('\n');
+          lines.forEach(line -> text.append("  ").append(line).append('\n'));
+        });
+    return text.toString();
+  }
 }

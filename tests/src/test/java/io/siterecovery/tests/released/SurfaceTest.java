@@ -8,81 +8,75 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SurfaceTest {
 
-    private static final String RELEASED =
-            """
-            failover
-              ! at least 1 characters
-              ! at most 63 characters
-              ! needs group
-              column 1 State
-              may be planned
-            """;
+  private static final String RELEASED =
+      """
+      failover
+        ! at least 1 characters
+        ! at most 63 characters
+        ! needs group
+        column 1 State
+        may be planned
+      """;
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "failover | moves | failover: is gone",
-                "may be planned | other | failover: was may be planned",
-                "column 1 State | column 1 Step | failover: was column 1 State",
-                "! needs group | ! needs zone | failover: is new: ! needs zone",
-                "at most 63 | at most 62 | failover: is new: ! at most 62 characters",
-                "at least 1 | at least 2 | failover: is new: ! at least 2 characters",
-                "at most 63 characters | matches ^a$ | failover: is new: ! matches ^a$",
-            })
-    void a_break_is_reported_with_its_subject(String old, String now, String reported) {
-        assertThat(breaks(RELEASED.replace(old, now))).contains(reported);
-    }
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "failover | moves | failover: is gone",
+        "may be planned | other | failover: was may be planned",
+        "column 1 State | column 1 Step | failover: was column 1 State",
+        "! needs group | ! needs zone | failover: is new: ! needs zone",
+        "at most 63 | at most 62 | failover: is new: ! at most 62 characters",
+        "at least 1 | at least 2 | failover: is new: ! at least 2 characters",
+        "at most 63 characters | matches ^a$ | failover: is new: ! matches ^a$",
+      })
+  void a_break_is_reported_with_its_subject(String old, String now, String reported) {
+    assertThat(breaks(RELEASED.replace(old, now))).contains(reported);
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "'  ! needs group' | ''",
-                "at most 63 | at most 253",
-                "at least 1 | at least 0",
-                "'  may be planned' | '  may be planned\n  may be emergency'",
-                "'  may be planned' | '  may be planned\nnew subject\n  ! needs what is new'",
-            })
-    void fewer_required_inputs_and_additional_outputs_are_compatible(String old, String now) {
-        assertThat(breaks(RELEASED.replace(old, now))).isEmpty();
-    }
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'  ! needs group' | ''",
+        "at most 63 | at most 253",
+        "at least 1 | at least 0",
+        "'  may be planned' | '  may be planned\n  may be emergency'",
+        "'  may be planned' | '  may be planned\nnew subject\n  ! needs what is new'",
+      })
+  void fewer_required_inputs_and_additional_outputs_are_compatible(String old, String now) {
+    assertThat(breaks(RELEASED.replace(old, now))).isEmpty();
+  }
 
-    @Test
-    void a_pattern_may_become_a_rule_with_a_message() {
-        Surface released = Surface.read("time\n  ! matches ^[0-9]+h$\n");
-        assertThat(
-                        Surface.breaks(
-                                released,
-                                Surface.read("time\n  ! holds self.matches('^[0-9]+h$')\n")))
-                .isEmpty();
-        assertThat(
-                        Surface.breaks(
-                                released,
-                                Surface.read("time\n  ! holds self.matches('^[0-9]h$')\n")))
-                .hasSize(1);
-    }
+  @Test
+  void a_pattern_may_become_a_rule_with_a_message() {
+    Surface released = Surface.read("time\n  ! matches ^[0-9]+h$\n");
+    assertThat(
+            Surface.breaks(released, Surface.read("time\n  ! holds self.matches('^[0-9]+h$')\n")))
+        .isEmpty();
+    assertThat(Surface.breaks(released, Surface.read("time\n  ! holds self.matches('^[0-9]h$')\n")))
+        .hasSize(1);
+  }
 
-    private static Iterable<String> breaks(String present) {
-        return Surface.breaks(
-                Surface.read(RELEASED), Surface.read(present.replaceAll("\n\n", "\n")));
-    }
+  private static Iterable<String> breaks(String present) {
+    return Surface.breaks(Surface.read(RELEASED), Surface.read(present.replaceAll("\n\n", "\n")));
+  }
 
-    @Test
-    void a_release_promises_no_new_constructor_of_a_record() {
-        Surface present = Surface.read("Spec\n  int size()\n  new()\n  new(int)\n  record\n");
+  @Test
+  void a_release_promises_no_new_constructor_of_a_record() {
+    Surface present = Surface.read("Spec\n  int size()\n  new()\n  new(int)\n  record\n");
 
-        present.dropNewConstructors(Surface.read("Spec\n  new()\n  record\n"));
+    present.dropNewConstructors(Surface.read("Spec\n  new()\n  record\n"));
 
-        assertThat(present.write()).isEqualTo("Spec\n  int size()\n  new()\n  record\n");
-    }
+    assertThat(present.write()).isEqualTo("Spec\n  int size()\n  new()\n  record\n");
+  }
 
-    @Test
-    void a_release_promises_no_new_option_of_a_test_tool() {
-        Surface present = Surface.read("pgctl --new\nsimulate --new\nsimulate --seed\n");
+  @Test
+  void a_release_promises_no_new_option_of_a_test_tool() {
+    Surface present = Surface.read("pgctl --new\nsimulate --new\nsimulate --seed\n");
 
-        present.dropNewTestOptions(Surface.read("simulate --seed\n"));
+    present.dropNewTestOptions(Surface.read("simulate --seed\n"));
 
-        assertThat(present.write()).isEqualTo("pgctl --new\nsimulate --seed\n");
-    }
+    assertThat(present.write()).isEqualTo("pgctl --new\nsimulate --seed\n");
+  }
 }

@@ -19,81 +19,80 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterFileTest {
 
-    private static final String SMALL =
-            """
-            deployment: prod
-            namespace: scenarios
-            kubeconfigs: {primary: cluster1.kubeconfig, dr: cluster2.kubeconfig, quorum: cluster3.kubeconfig}
-            commands:
-              cutLink: cut Zürich
-              restoreLink: heal
-            vms:
-              - {name: a, storageClass: geo, layout: two-sites}
-            """;
+  private static final String SMALL =
+      """
+      deployment: prod
+      namespace: scenarios
+      kubeconfigs: {primary: cluster1.kubeconfig, dr: cluster2.kubeconfig, quorum: cluster3.kubeconfig}
+      commands:
+        cutLink: cut Zürich
+        restoreLink: heal
+      vms:
+        - {name: a, storageClass: geo, layout: two-sites}
+      """;
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @BeforeEach
-    void createKubeconfigs() throws IOException {
-        for (String cluster : List.of("cluster1", "cluster2", "cluster3")) {
-            Files.createFile(folder.resolve(cluster + ".kubeconfig"));
-        }
+  @BeforeEach
+  void createKubeconfigs() throws IOException {
+    for (String cluster : List.of("cluster1", "cluster2", "cluster3")) {
+      Files.createFile(folder.resolve(cluster + ".kubeconfig"));
     }
+  }
 
-    @Test
-    void the_example_of_the_manual_allows_every_scenario_but_the_split_brain() throws IOException {
-        String page = Files.readString(Path.of("../docs/own-hardware.md"));
-        ClusterFile file = read(page.split("```yaml\n", 2)[1].split("```", 2)[0], "UTF-8");
-        assertThat(Stream.of(Scenario.values()))
-                .filteredOn(scenario -> ClusterSuite.whyNot(file, scenario).isPresent())
-                .containsExactly(Scenario.SPLIT_BRAIN);
-        assertThat(file.vms())
-                .map(vm -> vm.layout().recovery())
-                .contains(Recovery.CONFIRMATION, Recovery.UNATTENDED);
-    }
+  @Test
+  void the_example_of_the_manual_allows_every_scenario_but_the_split_brain() throws IOException {
+    String page = Files.readString(Path.of("../docs/own-hardware.md"));
+    ClusterFile file = read(page.split("```yaml\n", 2)[1].split("```", 2)[0], "UTF-8");
+    assertThat(Stream.of(Scenario.values()))
+        .filteredOn(scenario -> ClusterSuite.whyNot(file, scenario).isPresent())
+        .containsExactly(Scenario.SPLIT_BRAIN);
+    assertThat(file.vms())
+        .map(vm -> vm.layout().recovery())
+        .contains(Recovery.CONFIRMATION, Recovery.UNATTENDED);
+  }
 
-    @Test
-    void a_scenario_names_the_command_that_it_lacks() throws IOException {
-        ClusterFile file = read(SMALL, "UTF-8");
-        assertThat(ClusterSuite.whyNot(file, Scenario.LINK_CUT)).isEmpty();
-        assertThat(ClusterSuite.whyNot(file, Scenario.SITE_LOSS))
-                .contains("the file has no commands.siteOff");
-    }
+  @Test
+  void a_scenario_names_the_command_that_it_lacks() throws IOException {
+    ClusterFile file = read(SMALL, "UTF-8");
+    assertThat(ClusterSuite.whyNot(file, Scenario.LINK_CUT)).isEmpty();
+    assertThat(ClusterSuite.whyNot(file, Scenario.SITE_LOSS))
+        .contains("the file has no commands.siteOff");
+  }
 
-    @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, false", "windows-1252, false"})
-    void reads_the_file_however_it_was_saved(String charset, boolean mark) throws IOException {
-        String windows =
-                (mark ? "\uFEFF" : "") + SMALL.replace("\n  ", "\n\t").replace("\n", "\r\n");
-        assertThat(read(windows, charset)).isEqualTo(read(SMALL, "UTF-8"));
-    }
+  @ParameterizedTest
+  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, false", "windows-1252, false"})
+  void reads_the_file_however_it_was_saved(String charset, boolean mark) throws IOException {
+    String windows = (mark ? "\uFEFF" : "") + SMALL.replace("\n  ", "\n\t").replace("\n", "\r\n");
+    assertThat(read(windows, charset)).isEqualTo(read(SMALL, "UTF-8"));
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    cutLink: | cutlink: | line 5: unknown field "cutlink"
-                    restoreLink: heal | drbdStatus: x | line 5: cutLink and restoreLink belong together. Add restoreLink
-                    restoreLink: heal | cutLink: x | line 6: cutLink is set twice
-                    namespace: scenarios | namespace: A B | line 2: namespace is "A B"; it must consist of
-                    namespace: scenarios | image: x | the file has no namespace
-                    cluster2.kubeconfig | gone | line 3: the kubeconfig
-                    two-sites | 2-sites | it must be one of two-sites, tie-breaker, drbd-operator
-                    two-sites | two-sites, node: diskless | Add commands.drbdStatus
-                    two-sites | drbd-operator, accessMode: ReadWriteMany | only for Block volumes of LINSTOR
-                    two-sites | two-sites, size: 1Mi | size must be 10Mi or more
-                    {name: a, storageClass: geo, layout: two-sites} | a | line 7: vms must list 1 to 16 entries
-                    {name: a, | {name: a | invalid YAML
-                    """)
-    void names_the_line_and_the_fix(String right, String wrong, String message) {
-        assertThatThrownBy(() -> read(SMALL.replace(right, wrong), "UTF-8"))
-                .isInstanceOf(Failure.class)
-                .hasMessageContaining(message);
-    }
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          cutLink: | cutlink: | line 5: unknown field "cutlink"
+          restoreLink: heal | drbdStatus: x | line 5: cutLink and restoreLink belong together. Add restoreLink
+          restoreLink: heal | cutLink: x | line 6: cutLink is set twice
+          namespace: scenarios | namespace: A B | line 2: namespace is "A B"; it must consist of
+          namespace: scenarios | image: x | the file has no namespace
+          cluster2.kubeconfig | gone | line 3: the kubeconfig
+          two-sites | 2-sites | it must be one of two-sites, tie-breaker, drbd-operator
+          two-sites | two-sites, node: diskless | Add commands.drbdStatus
+          two-sites | drbd-operator, accessMode: ReadWriteMany | only for Block volumes of LINSTOR
+          two-sites | two-sites, size: 1Mi | size must be 10Mi or more
+          {name: a, storageClass: geo, layout: two-sites} | a | line 7: vms must list 1 to 16 entries
+          {name: a, | {name: a | invalid YAML
+          """)
+  void names_the_line_and_the_fix(String right, String wrong, String message) {
+    assertThatThrownBy(() -> read(SMALL.replace(right, wrong), "UTF-8"))
+        .isInstanceOf(Failure.class)
+        .hasMessageContaining(message);
+  }
 
-    private ClusterFile read(String text, String charset) throws IOException {
-        return ClusterFile.read(
-                Files.writeString(folder.resolve("clusters.yaml"), text, Charset.forName(charset)));
-    }
+  private ClusterFile read(String text, String charset) throws IOException {
+    return ClusterFile.read(
+        Files.writeString(folder.resolve("clusters.yaml"), text, Charset.forName(charset)));
+  }
 }

@@ -10,97 +10,97 @@ import org.junit.jupiter.api.Test;
 
 class GuestHistoryTest {
 
-    private static final Source FIRST = new Source(Site.PRIMARY, "vmi-1", "pod-1");
-    private static final Source MIGRATED = new Source(Site.PRIMARY, "vmi-1", "pod-2");
-    private static final Source SECOND = new Source(Site.DR, "vmi-2", "pod-3");
-    private static final Source THIRD = new Source(Site.PRIMARY, "vmi-3", "pod-4");
+  private static final Source FIRST = new Source(Site.PRIMARY, "vmi-1", "pod-1");
+  private static final Source MIGRATED = new Source(Site.PRIMARY, "vmi-1", "pod-2");
+  private static final Source SECOND = new Source(Site.DR, "vmi-2", "pod-3");
+  private static final Source THIRD = new Source(Site.PRIMARY, "vmi-3", "pod-4");
 
-    private final List<String> news = new ArrayList<>();
-    private final GuestHistory history = new GuestHistory(news::add);
+  private final List<String> news = new ArrayList<>();
+  private final GuestHistory history = new GuestHistory(news::add);
 
-    @Test
-    void a_start_that_finds_every_write_misses_none() {
-        read(FIRST, 0, "SeaBIOS", "found 0 missing 0", "wrote 1", "wrote 2", "stopped 2");
-        read(SECOND, 10, "found 2 missing 0", "wrote 3");
-        assertThat(history.missing()).isZero();
-        assertThat(history.checkedStarts()).isOne();
-        assertThat(history.acknowledgedSince(Instant.MIN, Site.PRIMARY)).isEqualTo(2);
-        assertThat(history.acknowledgedSince(at(5), Site.PRIMARY)).isZero();
-        assertThat(history.acknowledgedSince(at(5), Site.DR)).isOne();
-    }
+  @Test
+  void a_start_that_finds_every_write_misses_none() {
+    read(FIRST, 0, "SeaBIOS", "found 0 missing 0", "wrote 1", "wrote 2", "stopped 2");
+    read(SECOND, 10, "found 2 missing 0", "wrote 3");
+    assertThat(history.missing()).isZero();
+    assertThat(history.checkedStarts()).isOne();
+    assertThat(history.acknowledgedSince(Instant.MIN, Site.PRIMARY)).isEqualTo(2);
+    assertThat(history.acknowledgedSince(at(5), Site.PRIMARY)).isZero();
+    assertThat(history.acknowledgedSince(at(5), Site.DR)).isOne();
+  }
 
-    @Test
-    void a_start_from_an_older_disk_misses_the_difference_once() {
-        read(FIRST, 0, "found 0 missing 0", "wrote 1", "wrote 2", "wrote 3");
-        read(SECOND, 10, "found 1 missing 0");
-        read(THIRD, 20, "found 1 missing 0", "wrote 2");
-        assertThat(history.missing()).isEqualTo(2);
-        assertThat(news)
-                .contains("the guest found write 1 on its disk; last acknowledged 3, 2 missing");
-    }
+  @Test
+  void a_start_from_an_older_disk_misses_the_difference_once() {
+    read(FIRST, 0, "found 0 missing 0", "wrote 1", "wrote 2", "wrote 3");
+    read(SECOND, 10, "found 1 missing 0");
+    read(THIRD, 20, "found 1 missing 0", "wrote 2");
+    assertThat(history.missing()).isEqualTo(2);
+    assertThat(news)
+        .contains("the guest found write 1 on its disk; last acknowledged 3, 2 missing");
+  }
 
-    @Test
-    void a_hole_below_the_last_write_is_missing() {
-        read(FIRST, 0, "found 0 missing 0", "wrote 1", "wrote 2", "wrote 3");
-        read(SECOND, 10, "found 3 missing 1");
-        assertThat(history.missing()).isOne();
-    }
+  @Test
+  void a_hole_below_the_last_write_is_missing() {
+    read(FIRST, 0, "found 0 missing 0", "wrote 1", "wrote 2", "wrote 3");
+    read(SECOND, 10, "found 3 missing 1");
+    assertThat(history.missing()).isOne();
+  }
 
-    @Test
-    void a_write_that_was_never_acknowledged_may_be_there_or_not() {
-        read(FIRST, 0, "found 0 missing 0", "wrote 1");
-        read(SECOND, 10, "found 2 missing 0");
-        read(THIRD, 20, "found 1 missing 0");
-        assertThat(history.missing()).isZero();
-    }
+  @Test
+  void a_write_that_was_never_acknowledged_may_be_there_or_not() {
+    read(FIRST, 0, "found 0 missing 0", "wrote 1");
+    read(SECOND, 10, "found 2 missing 0");
+    read(THIRD, 20, "found 1 missing 0");
+    assertThat(history.missing()).isZero();
+  }
 
-    @Test
-    void a_log_that_is_read_again_counts_once() {
-        String[] log = {"found 0 missing 0", "wrote 1", "failed 2", "found 1 missing 0", "wrote 2"};
-        read(FIRST, 0, log);
-        read(FIRST, 10, log);
-        assertThat(history.acknowledgedSince(Instant.MIN, Site.PRIMARY)).isEqualTo(2);
-        assertThat(history.ioErrors()).isOne();
-        assertThat(history.checkedStarts()).isOne();
-        assertThat(history.missing()).isZero();
-    }
+  @Test
+  void a_log_that_is_read_again_counts_once() {
+    String[] log = {"found 0 missing 0", "wrote 1", "failed 2", "found 1 missing 0", "wrote 2"};
+    read(FIRST, 0, log);
+    read(FIRST, 10, log);
+    assertThat(history.acknowledgedSince(Instant.MIN, Site.PRIMARY)).isEqualTo(2);
+    assertThat(history.ioErrors()).isOne();
+    assertThat(history.checkedStarts()).isOne();
+    assertThat(history.missing()).isZero();
+  }
 
-    @Test
-    void the_writes_after_a_live_migration_must_be_found_too() {
-        read(MIGRATED, 0, "wrote 3", "wrote 4");
-        read(FIRST, 1, "found 0 missing 0", "wrote 1", "wrote 2");
-        assertThat(history.missing()).isZero();
-        read(SECOND, 10, "found 2 missing 0");
-        assertThat(history.missing()).isEqualTo(2);
-    }
+  @Test
+  void the_writes_after_a_live_migration_must_be_found_too() {
+    read(MIGRATED, 0, "wrote 3", "wrote 4");
+    read(FIRST, 1, "found 0 missing 0", "wrote 1", "wrote 2");
+    assertThat(history.missing()).isZero();
+    read(SECOND, 10, "found 2 missing 0");
+    assertThat(history.missing()).isEqualTo(2);
+  }
 
-    @Test
-    void the_late_last_lines_of_a_lost_site_count_but_show_no_second_writer() {
-        read(FIRST, 0, "found 0 missing 0", "wrote 1");
-        read(SECOND, 10, "found 2 missing 0", "wrote 3");
-        read(FIRST, 60, "found 0 missing 0", "wrote 1", "wrote 2", "wrote 3");
-        assertThat(history.missing()).isOne();
-        assertThat(history.wasWrittenTwice(Instant.MIN)).isFalse();
-    }
+  @Test
+  void the_late_last_lines_of_a_lost_site_count_but_show_no_second_writer() {
+    read(FIRST, 0, "found 0 missing 0", "wrote 1");
+    read(SECOND, 10, "found 2 missing 0", "wrote 3");
+    read(FIRST, 60, "found 0 missing 0", "wrote 1", "wrote 2", "wrote 3");
+    assertThat(history.missing()).isOne();
+    assertThat(history.wasWrittenTwice(Instant.MIN)).isFalse();
+  }
 
-    @Test
-    void a_guest_that_writes_on_beside_its_successor_is_a_second_writer() {
-        GuestHistory.Reader old = history.reader(FIRST);
-        old.read("found 0 missing 0", at(0));
-        read(SECOND, 10, "found 0 missing 0", "wrote 1");
-        old.read("wrote 1", at(11));
-        old.read("wrote 2", at(15));
-        assertThat(history.wasWrittenTwice(Instant.MIN)).isTrue();
-        assertThat(history.wasWrittenTwice(at(20))).isFalse();
-        assertThat(history.missing()).isEqualTo(2);
-    }
+  @Test
+  void a_guest_that_writes_on_beside_its_successor_is_a_second_writer() {
+    GuestHistory.Reader old = history.reader(FIRST);
+    old.read("found 0 missing 0", at(0));
+    read(SECOND, 10, "found 0 missing 0", "wrote 1");
+    old.read("wrote 1", at(11));
+    old.read("wrote 2", at(15));
+    assertThat(history.wasWrittenTwice(Instant.MIN)).isTrue();
+    assertThat(history.wasWrittenTwice(at(20))).isFalse();
+    assertThat(history.missing()).isEqualTo(2);
+  }
 
-    private void read(Source source, int second, String... lines) {
-        GuestHistory.Reader reader = history.reader(source);
-        List.of(lines).forEach(line -> reader.read(line, at(second)));
-    }
+  private void read(Source source, int second, String... lines) {
+    GuestHistory.Reader reader = history.reader(source);
+    List.of(lines).forEach(line -> reader.read(line, at(second)));
+  }
 
-    private static Instant at(int second) {
-        return Instant.EPOCH.plusSeconds(second);
-    }
+  private static Instant at(int second) {
+    return Instant.EPOCH.plusSeconds(second);
+  }
 }

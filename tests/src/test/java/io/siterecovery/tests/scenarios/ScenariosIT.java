@@ -12,17 +12,16 @@ import org.junit.jupiter.api.Test;
 /** The scripted scenarios, on the model, which has no live migration. */
 class ScenariosIT {
 
-    @Test
-    void every_layout_passes_every_scenario() throws IOException {
-        Path module = Path.of("").toAbsolutePath();
-        Path folder = Files.createTempDirectory(module.resolve("target"), "scenarios-");
-        try (Suite suite =
-                new Suite(requireNonNull(module.getParent()), folder, Optional.empty())) {
-            for (Scenario scenario : Scenario.values()) {
-                if (scenario != Scenario.LIVE_MIGRATION) {
-                    assertThat(suite.run(scenario)).as("%s; see %s", scenario, folder).isEmpty();
-                }
-            }
+  @Test
+  void every_layout_passes_every_scenario() throws IOException {
+    Path module = Path.of("").toAbsolutePath();
+    Path folder = Files.createTempDirectory(module.resolve("target"), "scenarios-");
+    try (Suite suite = new Suite(requireNonNull(module.getParent()), folder, Optional.empty())) {
+      for (Scenario scenario : Scenario.values()) {
+        if (scenario != Scenario.LIVE_MIGRATION) {
+          assertThat(suite.run(scenario)).as("%s; see %s", scenario, folder).isEmpty();
         }
+      }
     }
+  }
 }

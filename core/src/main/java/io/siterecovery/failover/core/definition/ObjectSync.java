@@ -23,69 +23,68 @@ import java.util.function.Supplier;
  * @param accepted the digest that the standby object had after our last write
  */
 record ObjectSync(
-        DefinitionPolicy policy,
-        DefinitionPair pair,
-        JsonNode source,
-        Optional<JsonNode> found,
-        Optional<String> accepted) {
+    DefinitionPolicy policy,
+    DefinitionPair pair,
+    JsonNode source,
+    Optional<JsonNode> found,
+    Optional<String> accepted) {
 
-    ObjectRef id() {
-        return pair.id();
-    }
+  ObjectRef id() {
+    return pair.id();
+  }
 
-    ResourceKind kind() {
-        return id().kind();
-    }
+  ResourceKind kind() {
+    return id().kind();
+  }
 
-    Direction direction() {
-        return policy.direction();
-    }
+  Direction direction() {
+    return policy.direction();
+  }
 
-    /** Whether the standby object is a copy, or will be created as one. */
-    boolean isOurs() {
-        return found.map(object -> new Overwrite(kind(), source, object).isAdapted()).orElse(true);
-    }
+  /** Whether the standby object is a copy, or will be created as one. */
+  boolean isOurs() {
+    return found.map(object -> new Overwrite(kind(), source, object).isAdapted()).orElse(true);
+  }
 
-    /** Builds the definition that the standby site is to have. */
-    ObjectNode wanted() {
-        ObjectNode wanted = DefinitionCopy.of(kind(), source, policy.adaptation());
-        policy.network().apply(kind(), wanted, source, found, isOurs());
-        return wanted;
-    }
+  /** Builds the definition that the standby site is to have. */
+  ObjectNode wanted() {
+    ObjectNode wanted = DefinitionCopy.of(kind(), source, policy.adaptation());
+    policy.network().apply(kind(), wanted, source, found, isOurs());
+    return wanted;
+  }
 
-    Step.Create create() {
-        ObjectNode copy = wanted();
-        ObjectNode annotations = copy.withObject("/metadata/annotations");
-        annotations.put(ApiGroups.COPY_OF, source.at("/metadata/uid").asText());
-        annotations.put(ApiGroups.SEAL, Provenance.pendingSeal(id().namespace(), id().name()));
-        if (LastSync.KINDS.contains(kind())) {
-            annotations.put(ApiGroups.LAST_SYNC, new LastSync(kind(), source, copy).record());
-        }
-        return new Step.Create(copy);
+  Step.Create create() {
+    ObjectNode copy = wanted();
+    ObjectNode annotations = copy.withObject("/metadata/annotations");
+    annotations.put(ApiGroups.COPY_OF, source.at("/metadata/uid").asText());
+    annotations.put(ApiGroups.SEAL, Provenance.pendingSeal(id().namespace(), id().name()));
+    if (LastSync.KINDS.contains(kind())) {
+      annotations.put(ApiGroups.LAST_SYNC, new LastSync(kind(), source, copy).record());
     }
+    return new Step.Create(copy);
+  }
 
-    /** Compares the standby object only if the group may write to it. */
-    Step createOrCompare(Supplier<Step> create, Function<JsonNode, Step> compare) {
-        return found.map(object -> writeBarrier(object).orElseGet(() -> compare.apply(object)))
-                .orElseGet(create);
-    }
+  /** Compares the standby object only if the group may write to it. */
+  Step createOrCompare(Supplier<Step> create, Function<JsonNode, Step> compare) {
+    return found
+        .map(object -> writeBarrier(object).orElseGet(() -> compare.apply(object)))
+        .orElseGet(create);
+  }
 
-    private Optional<Step> writeBarrier(JsonNode object) {
-        if (DefinitionPolicy.isDeleting(object)) {
-            return Optional.of(missing("is being deleted on " + direction().to()));
-        }
-        Optional<FencingToken> token =
-                FencingToken.parse(DefinitionPolicy.annotation(object, ApiGroups.CLAIM));
-        if (token.isPresent() && !token.get().sameGroup(policy.token())) {
-            List<String> owner = List.of("it belongs to protection group " + token.get().group());
-            return Optional.of(
-                    new Step.Report(new SyncProblem.Conflict(id(), owner, !pair.optional())));
-        }
-        return token.filter(its -> its.isHigherThan(policy.token()))
-                .map(_ -> new Step.Superseded());
+  private Optional<Step> writeBarrier(JsonNode object) {
+    if (DefinitionPolicy.isDeleting(object)) {
+      return Optional.of(missing("is being deleted on " + direction().to()));
     }
+    Optional<FencingToken> token =
+        FencingToken.parse(DefinitionPolicy.annotation(object, ApiGroups.CLAIM));
+    if (token.isPresent() && !token.get().sameGroup(policy.token())) {
+      List<String> owner = List.of("it belongs to protection group " + token.get().group());
+      return Optional.of(new Step.Report(new SyncProblem.Conflict(id(), owner, !pair.optional())));
+    }
+    return token.filter(its -> its.isHigherThan(policy.token())).map(_ -> new Step.Superseded());
+  }
 
-    Step missing(String why) {
-        return new Step.Report(new SyncProblem.Missing(id(), why, !pair.optional()));
-    }
+  Step missing(String why) {
+    return new Step.Report(new SyncProblem.Missing(id(), why, !pair.optional()));
+  }
 }

@@ -8,25 +8,25 @@ import java.util.Optional;
 /** What the facts show about the edit of one VM. The defaults hold nothing back. */
 public interface StandbyCheck {
 
-    /** Whether the VM can use an object at the standby site. */
-    boolean isAvailable(ObjectRef id);
+  /** Whether the VM can use an object at the standby site. */
+  boolean isAvailable(ObjectRef id);
 
-    /** Whether the facts describe this version of the VM at the active site. */
-    default boolean describes(JsonNode source) {
-        return true;
-    }
+  /** Whether the facts describe this version of the VM at the active site. */
+  default boolean describes(JsonNode source) {
+    return true;
+  }
 
-    /** Whether a new disk may have taken over the data of one that the standby VM still has. */
-    default boolean replacesDisk() {
-        return false;
-    }
+  /** Whether a new disk may have taken over the data of one that the standby VM still has. */
+  default boolean replacesDisk() {
+    return false;
+  }
 
-    /**
-     * What would keep the edited VM from starting at the standby site, but not the previous one.
-     *
-     * @param sizeOnly whether to check only its size and devices
-     */
-    default Optional<Obstacle> newObstacle(boolean sizeOnly) {
-        return Optional.empty();
-    }
+  /**
+   * What would keep the edited VM from starting at the standby site, but not the previous one.
+   *
+   * @param sizeOnly whether to check only its size and devices
+   */
+  default Optional<Obstacle> newObstacle(boolean sizeOnly) {
+    return Optional.empty();
+  }
 }

@@ -8,16 +8,16 @@ import java.time.Instant;
  * control plane would otherwise fight with that tool forever.
  */
 public record WriteStreak(int count, Instant lastAt) {
-    public static final WriteStreak NONE = new WriteStreak(0, Instant.EPOCH);
+  public static final WriteStreak NONE = new WriteStreak(0, Instant.EPOCH);
 
-    private static final int MAX_WRITES = 5;
+  private static final int MAX_WRITES = 5;
 
-    public WriteStreak withWrite(Instant now) {
-        return new WriteStreak(now.isBefore(lastAt.plus(SyncRetry.MAX_PAUSE)) ? count + 1 : 1, now);
-    }
+  public WriteStreak withWrite(Instant now) {
+    return new WriteStreak(now.isBefore(lastAt.plus(SyncRetry.MAX_PAUSE)) ? count + 1 : 1, now);
+  }
 
-    /** Whether the other tool's version is left in place for now. */
-    public boolean pausesWrites(Instant now) {
-        return count >= MAX_WRITES && now.isBefore(lastAt.plus(SyncRetry.REVERT_PAUSE));
-    }
+  /** Whether the other tool's version is left in place for now. */
+  public boolean pausesWrites(Instant now) {
+    return count >= MAX_WRITES && now.isBefore(lastAt.plus(SyncRetry.REVERT_PAUSE));
+  }
 }

@@ -23,110 +23,102 @@ import java.util.Set;
  */
 public final class AutomaticResponse {
 
+  /**
+   * Time for DRBD to confirm the data of more disks, so that all VMs can fail over together. After
+   * that, the group fails over without the unverified VMs.
+   */
+  private static final Duration TO_SETTLE = Duration.ofSeconds(30);
+
+  /** The decision for a group. */
+  public sealed interface Result {
+    record Nothing() implements Result {}
+
+    /** Evaluate the group again at this time. */
+    record Requeue(Instant at) implements Result {}
+
     /**
-     * Time for DRBD to confirm the data of more disks, so that all VMs can fail over together.
-     * After that, the group fails over without the unverified VMs.
+     * Create a Failover.
+     *
+     * @param name derived from the group and epoch, so that all instances and retries create the
+     *     same Failover
      */
-    private static final Duration TO_SETTLE = Duration.ofSeconds(30);
+    record StartFailover(String name, ClusterId target, String reason) implements Result {}
+  }
 
-    /** The decision for a group. */
-    public sealed interface Result {
-        record Nothing() implements Result {}
+  /**
+   * @param source diagnosis of the active site
+   * @param target diagnosis of the other site
+   * @param delay minimum time between the loss of the site and the Failover
+   */
+  public record Observed(
+      GroupId group,
+      Ownership ownership,
+      ClusterId other,
+      Optional<Diagnosis> source,
+      Optional<Diagnosis> target,
+      Replication replication,
+      Duration delay,
+      Instant now) {}
 
-        /** Evaluate the group again at this time. */
-        record Requeue(Instant at) implements Result {}
-
-        /**
-         * Create a Failover.
-         *
-         * @param name derived from the group and epoch, so that all instances and retries create
-         *     the same Failover
-         */
-        record StartFailover(String name, ClusterId target, String reason) implements Result {}
+  public static Result evaluate(Observed observed) {
+    if (observed.ownership().lock().isPresent()
+        || !(observed.ownership().owner() instanceof Owner.At(ClusterId activeSite))
+        || !is(observed.source(), SiteHealth.SITE_DOWN)
+        || !is(observed.target(), SiteHealth.HEALTHY)) {
+      return new Result.Nothing();
     }
+    Diagnosis lost = observed.source().orElseThrow();
+    Instant due = lost.since().plus(observed.delay());
+    if (!lost.confirmed() || due.isAfter(observed.now())) {
+      return new Result.Requeue(due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
+    }
+    boolean late = settledAt(lost.since(), observed.delay()).isBefore(observed.now());
+    if (!isVerified(observed, activeSite, observed.replication())
+        && !(late && anyIsVerified(observed, activeSite))) {
+      return new Result.Requeue(observed.now().plusSeconds(5));
+    }
+    return new Result.StartFailover(
+        name(observed.group(), observed.ownership().epoch()), observed.other(), lost.described());
+  }
 
-    /**
-     * @param source diagnosis of the active site
-     * @param target diagnosis of the other site
-     * @param delay minimum time between the loss of the site and the Failover
-     */
-    public record Observed(
-            GroupId group,
-            Ownership ownership,
-            ClusterId other,
-            Optional<Diagnosis> source,
-            Optional<Diagnosis> target,
-            Replication replication,
-            Duration delay,
-            Instant now) {}
+  /** When what is verified stops waiting for what is not. */
+  public static Instant settledAt(Instant lostSince, Duration delay) {
+    return lostSince.plus(delay).plus(TO_SETTLE);
+  }
 
-    public static Result evaluate(Observed observed) {
-        if (observed.ownership().lock().isPresent()
-                || !(observed.ownership().owner() instanceof Owner.At(ClusterId activeSite))
-                || !is(observed.source(), SiteHealth.SITE_DOWN)
-                || !is(observed.target(), SiteHealth.HEALTHY)) {
-            return new Result.Nothing();
-        }
-        Diagnosis lost = observed.source().orElseThrow();
-        Instant due = lost.since().plus(observed.delay());
-        if (!lost.confirmed() || due.isAfter(observed.now())) {
-            return new Result.Requeue(
-                    due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
-        }
-        boolean late = settledAt(lost.since(), observed.delay()).isBefore(observed.now());
-        if (!isVerified(observed, activeSite, observed.replication())
-                && !(late && anyIsVerified(observed, activeSite))) {
-            return new Result.Requeue(observed.now().plusSeconds(5));
-        }
-        return new Result.StartFailover(
-                name(observed.group(), observed.ownership().epoch()),
+  /**
+   * Whether at least one VM passes verification. Like a manual emergency failover, the Failover
+   * does not recover the others.
+   */
+  private static boolean anyIsVerified(Observed observed, ClusterId activeSite) {
+    return observed.replication().volumes().stream()
+        .map(GroupVolume::vm)
+        .distinct()
+        .anyMatch(vm -> isVerified(observed, activeSite, observed.replication().of(Set.of(vm))));
+  }
+
+  private static boolean isVerified(Observed observed, ClusterId activeSite, Replication disks) {
+    Evidence evidence =
+        EmergencyProof.evaluate(
+            new Situation(
+                disks,
+                activeSite,
                 observed.other(),
-                lost.described());
-    }
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                false,
+                observed.now()));
+    return evidence.rule() == Rule.Q && evidence.holds();
+  }
 
-    /** When what is verified stops waiting for what is not. */
-    public static Instant settledAt(Instant lostSince, Duration delay) {
-        return lostSince.plus(delay).plus(TO_SETTLE);
-    }
+  private static boolean is(Optional<Diagnosis> diagnosis, SiteHealth health) {
+    return diagnosis.filter(d -> d.health() == health).isPresent();
+  }
 
-    /**
-     * Whether at least one VM passes verification. Like a manual emergency failover, the Failover
-     * does not recover the others.
-     */
-    private static boolean anyIsVerified(Observed observed, ClusterId activeSite) {
-        return observed.replication().volumes().stream()
-                .map(GroupVolume::vm)
-                .distinct()
-                .anyMatch(
-                        vm ->
-                                isVerified(
-                                        observed,
-                                        activeSite,
-                                        observed.replication().of(Set.of(vm))));
-    }
+  static String name(GroupId group, long epoch) {
+    return String.format(Locale.ROOT, "auto-%s-%d", group.ownershipName(), epoch);
+  }
 
-    private static boolean isVerified(Observed observed, ClusterId activeSite, Replication disks) {
-        Evidence evidence =
-                EmergencyProof.evaluate(
-                        new Situation(
-                                disks,
-                                activeSite,
-                                observed.other(),
-                                Optional.empty(),
-                                false,
-                                Optional.empty(),
-                                false,
-                                observed.now()));
-        return evidence.rule() == Rule.Q && evidence.holds();
-    }
-
-    private static boolean is(Optional<Diagnosis> diagnosis, SiteHealth health) {
-        return diagnosis.filter(d -> d.health() == health).isPresent();
-    }
-
-    static String name(GroupId group, long epoch) {
-        return String.format(Locale.ROOT, "auto-%s-%d", group.ownershipName(), epoch);
-    }
-
-    private AutomaticResponse() {}
+  private AutomaticResponse() {}
 }

@@ -25,171 +25,171 @@ import java.util.stream.Stream;
  * @param wasHeld replication was verified under a hold, and the {@link HeldProof} still stands
  */
 public record AcceptedFailover(
-        String uid,
-        String name,
-        String origin,
-        String originName,
-        GroupId group,
-        ClusterId source,
-        ClusterId target,
-        Kind kind,
-        boolean forced,
-        Instant startedAt,
-        FailoverTimeouts limits,
-        List<NotRecovered> notRecovered,
-        Set<String> recalled,
-        boolean wasHeld) {
+    String uid,
+    String name,
+    String origin,
+    String originName,
+    GroupId group,
+    ClusterId source,
+    ClusterId target,
+    Kind kind,
+    boolean forced,
+    Instant startedAt,
+    FailoverTimeouts limits,
+    List<NotRecovered> notRecovered,
+    Set<String> recalled,
+    boolean wasHeld) {
 
-    public AcceptedFailover {
-        notRecovered = List.copyOf(notRecovered);
-        recalled = Set.copyOf(recalled);
+  public AcceptedFailover {
+    notRecovered = List.copyOf(notRecovered);
+    recalled = Set.copyOf(recalled);
+  }
+
+  public AcceptedFailover(
+      String uid,
+      String name,
+      String origin,
+      String originName,
+      GroupId group,
+      ClusterId source,
+      ClusterId target,
+      Kind kind,
+      boolean forced,
+      Instant startedAt,
+      FailoverTimeouts limits) {
+    this(
+        uid,
+        name,
+        origin,
+        originName,
+        group,
+        source,
+        target,
+        kind,
+        forced,
+        startedAt,
+        limits,
+        List.of(),
+        Set.of(),
+        false);
+  }
+
+  public enum Kind {
+    PLANNED,
+    /** Planned, and proceeds without VMs that cannot be recovered. */
+    PARTIAL,
+    EMERGENCY,
+    /** A user has confirmed that no VM of the group is running at the source. */
+    CONFIRMED_EMERGENCY;
+
+    static Kind of(FailoverRequest request) {
+      if (!request.isEmergency()) {
+        return request.allowsPartial() ? PARTIAL : PLANNED;
+      }
+      return request.isForced() ? CONFIRMED_EMERGENCY : EMERGENCY;
     }
+  }
 
-    public AcceptedFailover(
-            String uid,
-            String name,
-            String origin,
-            String originName,
-            GroupId group,
-            ClusterId source,
-            ClusterId target,
-            Kind kind,
-            boolean forced,
-            Instant startedAt,
-            FailoverTimeouts limits) {
-        this(
-                uid,
-                name,
-                origin,
-                originName,
-                group,
-                source,
-                target,
-                kind,
-                forced,
-                startedAt,
-                limits,
-                List.of(),
-                Set.of(),
-                false);
-    }
+  public AcceptedFailover withNotRecovered(List<NotRecovered> vms) {
+    return with(vms, recalled, wasHeld);
+  }
 
-    public enum Kind {
-        PLANNED,
-        /** Planned, and proceeds without VMs that cannot be recovered. */
-        PARTIAL,
-        EMERGENCY,
-        /** A user has confirmed that no VM of the group is running at the source. */
-        CONFIRMED_EMERGENCY;
+  AcceptedFailover withMoreNotRecovered(List<NotRecovered> more) {
+    return more.isEmpty()
+        ? this
+        : withNotRecovered(Stream.concat(notRecovered.stream(), more.stream()).toList());
+  }
 
-        static Kind of(FailoverRequest request) {
-            if (!request.isEmergency()) {
-                return request.allowsPartial() ? PARTIAL : PLANNED;
-            }
-            return request.isForced() ? CONFIRMED_EMERGENCY : EMERGENCY;
-        }
-    }
+  AcceptedFailover recalling(Set<String> vms) {
+    return with(notRecovered, vms, wasHeld);
+  }
 
-    public AcceptedFailover withNotRecovered(List<NotRecovered> vms) {
-        return with(vms, recalled, wasHeld);
-    }
+  AcceptedFailover held(boolean proofIsValid) {
+    return with(notRecovered, recalled, proofIsValid);
+  }
 
-    AcceptedFailover withMoreNotRecovered(List<NotRecovered> more) {
-        return more.isEmpty()
-                ? this
-                : withNotRecovered(Stream.concat(notRecovered.stream(), more.stream()).toList());
-    }
+  private AcceptedFailover with(List<NotRecovered> left, Set<String> recall, boolean held) {
+    return new AcceptedFailover(
+        uid,
+        name,
+        origin,
+        originName,
+        group,
+        source,
+        target,
+        kind,
+        forced,
+        startedAt,
+        limits,
+        left,
+        recall,
+        held);
+  }
 
-    AcceptedFailover recalling(Set<String> vms) {
-        return with(notRecovered, vms, wasHeld);
-    }
+  /**
+   * Whether this failover only recovers VMs that an earlier one did not. The others already run at
+   * the target.
+   */
+  public boolean isRecall() {
+    return !recalled.isEmpty();
+  }
 
-    AcceptedFailover held(boolean proofIsValid) {
-        return with(notRecovered, recalled, proofIsValid);
-    }
+  /** Whether the failover may proceed without VMs that cannot be recovered. */
+  boolean allowsPartial() {
+    return kind != Kind.PLANNED || isRecall();
+  }
 
-    private AcceptedFailover with(List<NotRecovered> left, Set<String> recall, boolean held) {
-        return new AcceptedFailover(
-                uid,
-                name,
-                origin,
-                originName,
-                group,
-                source,
-                target,
-                kind,
-                forced,
-                startedAt,
-                limits,
-                left,
-                recall,
-                held);
-    }
+  public boolean isEmergency() {
+    return kind == Kind.EMERGENCY || kind == Kind.CONFIRMED_EMERGENCY;
+  }
 
-    /**
-     * Whether this failover only recovers VMs that an earlier one did not. The others already run
-     * at the target.
-     */
-    public boolean isRecall() {
-        return !recalled.isEmpty();
-    }
+  /** When the failover ends if no step has a deadline of its own. */
+  Instant deadline() {
+    return startedAt.plus(limits.failover());
+  }
 
-    /** Whether the failover may proceed without VMs that cannot be recovered. */
-    boolean allowsPartial() {
-        return kind != Kind.PLANNED || isRecall();
-    }
+  /**
+   * Whether this is a planned failover whose source is down. It then ends, because it needs the
+   * source and an emergency failover will need the lock.
+   */
+  boolean hasLost(Side observedSource) {
+    return needsSource() && observedSource.lost();
+  }
 
-    public boolean isEmergency() {
-        return kind == Kind.EMERGENCY || kind == Kind.CONFIRMED_EMERGENCY;
-    }
+  boolean needsSource() {
+    return !isEmergency() && !wasHeld;
+  }
 
-    /** When the failover ends if no step has a deadline of its own. */
-    Instant deadline() {
-        return startedAt.plus(limits.failover());
-    }
+  /** Whether node agents may force a promotion, because nothing can write at the source. */
+  boolean mayPromote() {
+    return isConfirmed() || wasHeld;
+  }
 
-    /**
-     * Whether this is a planned failover whose source is down. It then ends, because it needs the
-     * source and an emergency failover will need the lock.
-     */
-    boolean hasLost(Side observedSource) {
-        return needsSource() && observedSource.lost();
-    }
+  public boolean isConfirmed() {
+    return kind == Kind.CONFIRMED_EMERGENCY;
+  }
 
-    boolean needsSource() {
-        return !isEmergency() && !wasHeld;
-    }
+  /**
+   * Whether the target already owns the group, so this failover only starts VMs that are not
+   * running.
+   */
+  public boolean isRetry() {
+    return source.equals(target);
+  }
 
-    /** Whether node agents may force a promotion, because nothing can write at the source. */
-    boolean mayPromote() {
-        return isConfirmed() || wasHeld;
-    }
+  /**
+   * Whether the VMs in {@code notRecovered} are kept stopped at both sites. In a retry they are
+   * not: a VM that is missing at the target starts as soon as it is synced.
+   */
+  public boolean keepsNotRecoveredStopped() {
+    return !isRetry();
+  }
 
-    public boolean isConfirmed() {
-        return kind == Kind.CONFIRMED_EMERGENCY;
-    }
+  public Lock lock() {
+    return new Lock(uid, name);
+  }
 
-    /**
-     * Whether the target already owns the group, so this failover only starts VMs that are not
-     * running.
-     */
-    public boolean isRetry() {
-        return source.equals(target);
-    }
-
-    /**
-     * Whether the VMs in {@code notRecovered} are kept stopped at both sites. In a retry they are
-     * not: a VM that is missing at the target starts as soon as it is synced.
-     */
-    public boolean keepsNotRecoveredStopped() {
-        return !isRetry();
-    }
-
-    public Lock lock() {
-        return new Lock(uid, name);
-    }
-
-    public HistoryEntry historyEntry() {
-        return new HistoryEntry(origin, originName, uid);
-    }
+  public HistoryEntry historyEntry() {
+    return new HistoryEntry(origin, originName, uid);
+  }
 }

@@ -33,188 +33,172 @@ import java.util.Set;
  */
 final class AfterTransfer {
 
-    /**
-     * A node that starts while the other site is down stays tainted for the agent's {@code
-     * NOT_READY_TIMEOUT}. By default, that would use up the time in which its VMs must start.
-     */
-    private static final Duration STARTUP_TAINT = Duration.ofMinutes(2);
+  /**
+   * A node that starts while the other site is down stays tainted for the agent's {@code
+   * NOT_READY_TIMEOUT}. By default, that would use up the time in which its VMs must start.
+   */
+  private static final Duration STARTUP_TAINT = Duration.ofMinutes(2);
 
-    private final AcceptedFailover accepted;
-    private final Observation observed;
+  private final AcceptedFailover accepted;
+  private final Observation observed;
 
-    AfterTransfer(AcceptedFailover accepted, Observation observed) {
-        this.accepted = accepted;
-        this.observed = observed;
+  AfterTransfer(AcceptedFailover accepted, Observation observed) {
+    this.accepted = accepted;
+    this.observed = observed;
+  }
+
+  /**
+   * If removing a taint would affect other groups, this step waits instead of failing. When the
+   * window ends, the VMs are started anyway, and stay pending until KubeVirt can schedule them.
+   */
+  Decision removeTaints(RemovingTaints s) {
+    if (observed.taints().isEmpty() || observed.isPast(s.deadline())) {
+      return Decision.of(starting(Optional.of(s.work())));
     }
+    TaintRemovalRecord next = next(s.work());
+    return next.equals(s.work())
+        ? new Decision(s, removal(s.work()))
+        : Decision.of(new RemovingTaints(accepted, next));
+  }
 
-    /**
-     * If removing a taint would affect other groups, this step waits instead of failing. When the
-     * window ends, the VMs are started anyway, and stay pending until KubeVirt can schedule them.
-     */
-    Decision removeTaints(RemovingTaints s) {
-        if (observed.taints().isEmpty() || observed.isPast(s.deadline())) {
-            return Decision.of(starting(Optional.of(s.work())));
+  RemovingTaints removing() {
+    return new RemovingTaints(accepted, next(TaintRemovalRecord.until(windowEnd())));
+  }
+
+  StartingVms starting(Optional<TaintRemovalRecord> work) {
+    return new StartingVms(accepted, work, startDeadline());
+  }
+
+  Instant startDeadline() {
+    return observed.now().plus(startTimeout(observed.target(), accepted.limits()));
+  }
+
+  static Duration startTimeout(Observation.Side target, FailoverTimeouts limits) {
+    Duration usual = target.startTimeout(limits.start());
+    return target.closedNodes().isEmpty() ? usual : usual.plus(STARTUP_TAINT);
+  }
+
+  /** The same plan with a new window, for an instance that has taken over. */
+  TaintRemovalRecord withNewWindow(TaintRemovalRecord work) {
+    return new TaintRemovalRecord(windowEnd(), work.removed(), work.despite(), work.waitsFor());
+  }
+
+  private Instant windowEnd() {
+    return observed.now().plus(accepted.limits().taints());
+  }
+
+  private TaintRemovalRecord next(TaintRemovalRecord work) {
+    return TaintSafety.next(
+        work,
+        observed.taints(),
+        observed.replication(),
+        accepted.target(),
+        accepted.group().namespace(),
+        accepted.forced(),
+        observed.now());
+  }
+
+  private List<Effect> removal(TaintRemovalRecord work) {
+    List<NodeTaint> ready =
+        TaintSafety.ready(
+                observed.taints(), observed.replication(), accepted.target(), observed.now())
+            .stream()
+            .filter(work::covers)
+            .toList();
+    return ready.isEmpty() || !TaintSafety.shouldCheck(observed.taints(), work, observed.now())
+        ? List.of()
+        : List.of(new RemoveTaints(accepted.target(), ready, work));
+  }
+
+  Decision start(StartingVms s) {
+    if (observed.target().allRunning()) {
+      return Decision.of(completed());
+    }
+    if (observed.target().reachable()
+        && observed.target().vms().isEmpty()
+        && !unproven().isEmpty()) {
+      return failed(
+          new FailureCause.NoVmStarted(accepted.target(), NotRecovered.describe(unproven())));
+    }
+    if (observed.target().beginsNextBootStep(s.waiting())) {
+      return Decision.of(
+          new StartingVms(
+              accepted, s.work(), Optional.of(observed.target().waiting()), startDeadline()));
+    }
+    if (observed.isPast(s.deadline()) || observed.target().lost()) {
+      return failed(
+          new FailureCause.TargetDidNotStart(
+              accepted.target(),
+              observed.target().notUp(accepted.group()),
+              remainingTaints(s),
+              obstacles(accepted, observed)));
+    }
+    List<Effect> effects = new ArrayList<>(PendingCommands.toStart(s, observed).effects());
+    if (!observed.taints().isEmpty()) {
+      if (s.work().isEmpty()) {
+        return Decision.of(removing());
+      }
+      TaintRemovalRecord work = s.work().get();
+      if (!observed.isPast(work.until())) {
+        TaintRemovalRecord next = next(work);
+        if (!next.equals(work)) {
+          return Decision.of(
+              new StartingVms(accepted, Optional.of(next), s.waiting(), s.deadline()));
         }
-        TaintRemovalRecord next = next(s.work());
-        return next.equals(s.work())
-                ? new Decision(s, removal(s.work()))
-                : Decision.of(new RemovingTaints(accepted, next));
+        effects.addAll(removal(work));
+      }
     }
-
-    RemovingTaints removing() {
-        return new RemovingTaints(accepted, next(TaintRemovalRecord.until(windowEnd())));
+    if (!observed.desiredStateWritten() && !observed.target().allAre(Power.DOWN)) {
+      effects.add(new SetDesiredState(accepted.target(), true));
     }
+    return new Decision(s, effects);
+  }
 
-    StartingVms starting(Optional<TaintRemovalRecord> work) {
-        return new StartingVms(accepted, work, startDeadline());
-    }
+  /** A retry does not check volumes: the group stays at its site, and its VMs keep their disks. */
+  private FailoverState completed() {
+    List<ProofGap> mismatches =
+        accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
+    return mismatches.isEmpty()
+        ? new Completed(accepted.withMoreNotRecovered(unproven()))
+        : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
+  }
 
-    Instant startDeadline() {
-        return observed.now().plus(startTimeout(observed.target(), accepted.limits()));
-    }
+  private List<NotRecovered> unproven() {
+    String why = VmMessages.notFenced(accepted.target());
+    return observed.target().unverified().stream().map(vm -> new NotRecovered(vm, why)).toList();
+  }
 
-    static Duration startTimeout(Observation.Side target, FailoverTimeouts limits) {
-        Duration usual = target.startTimeout(limits.start());
-        return target.closedNodes().isEmpty() ? usual : usual.plus(STARTUP_TAINT);
-    }
+  /** The taints that may have blocked VMs. DRBD's agent restores a taint while its cause lasts. */
+  private Optional<FailureCause.BlockingTaints> remainingTaints(StartingVms s) {
+    String waitsFor = s.work().map(TaintRemovalRecord::waitsFor).orElse("");
+    return observed.taints().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new FailureCause.BlockingTaints(observed.taints().described(), waitsFor));
+  }
 
-    /** The same plan with a new window, for an instance that has taken over. */
-    TaintRemovalRecord withNewWindow(TaintRemovalRecord work) {
-        return new TaintRemovalRecord(windowEnd(), work.removed(), work.despite(), work.waitsFor());
-    }
-
-    private Instant windowEnd() {
-        return observed.now().plus(accepted.limits().taints());
-    }
-
-    private TaintRemovalRecord next(TaintRemovalRecord work) {
-        return TaintSafety.next(
-                work,
-                observed.taints(),
-                observed.replication(),
+  /** Finds VMs that are scheduled where DRBD cannot open their disks, and closed nodes. */
+  static StartObstacles obstacles(AcceptedFailover accepted, Observation observed) {
+    Map<String, Set<String>> misplaced = new LinkedHashMap<>();
+    for (Observation.Vm vm : observed.target().vms()) {
+      if (vm.power() == Power.BETWEEN) {
+        misplaced.put(
+            vm.name(),
+            ClosedHosts.among(
+                vm.remains().hosts(),
                 accepted.target(),
-                accepted.group().namespace(),
-                accepted.forced(),
-                observed.now());
+                observed.replication().of(Set.of(vm.name())),
+                observed.now()));
+      }
     }
+    misplaced.values().removeIf(Set::isEmpty);
+    return new StartObstacles(
+        accepted.target(),
+        accepted.group().namespace(),
+        misplaced,
+        observed.target().closedNodes());
+  }
 
-    private List<Effect> removal(TaintRemovalRecord work) {
-        List<NodeTaint> ready =
-                TaintSafety.ready(
-                                observed.taints(),
-                                observed.replication(),
-                                accepted.target(),
-                                observed.now())
-                        .stream()
-                        .filter(work::covers)
-                        .toList();
-        return ready.isEmpty() || !TaintSafety.shouldCheck(observed.taints(), work, observed.now())
-                ? List.of()
-                : List.of(new RemoveTaints(accepted.target(), ready, work));
-    }
-
-    Decision start(StartingVms s) {
-        if (observed.target().allRunning()) {
-            return Decision.of(completed());
-        }
-        if (observed.target().reachable()
-                && observed.target().vms().isEmpty()
-                && !unproven().isEmpty()) {
-            return failed(
-                    new FailureCause.NoVmStarted(
-                            accepted.target(), NotRecovered.describe(unproven())));
-        }
-        if (observed.target().beginsNextBootStep(s.waiting())) {
-            return Decision.of(
-                    new StartingVms(
-                            accepted,
-                            s.work(),
-                            Optional.of(observed.target().waiting()),
-                            startDeadline()));
-        }
-        if (observed.isPast(s.deadline()) || observed.target().lost()) {
-            return failed(
-                    new FailureCause.TargetDidNotStart(
-                            accepted.target(),
-                            observed.target().notUp(accepted.group()),
-                            remainingTaints(s),
-                            obstacles(accepted, observed)));
-        }
-        List<Effect> effects = new ArrayList<>(PendingCommands.toStart(s, observed).effects());
-        if (!observed.taints().isEmpty()) {
-            if (s.work().isEmpty()) {
-                return Decision.of(removing());
-            }
-            TaintRemovalRecord work = s.work().get();
-            if (!observed.isPast(work.until())) {
-                TaintRemovalRecord next = next(work);
-                if (!next.equals(work)) {
-                    return Decision.of(
-                            new StartingVms(
-                                    accepted, Optional.of(next), s.waiting(), s.deadline()));
-                }
-                effects.addAll(removal(work));
-            }
-        }
-        if (!observed.desiredStateWritten() && !observed.target().allAre(Power.DOWN)) {
-            effects.add(new SetDesiredState(accepted.target(), true));
-        }
-        return new Decision(s, effects);
-    }
-
-    /**
-     * A retry does not check volumes: the group stays at its site, and its VMs keep their disks.
-     */
-    private FailoverState completed() {
-        List<ProofGap> mismatches =
-                accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
-        return mismatches.isEmpty()
-                ? new Completed(accepted.withMoreNotRecovered(unproven()))
-                : new Failed(
-                        new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
-    }
-
-    private List<NotRecovered> unproven() {
-        String why = VmMessages.notFenced(accepted.target());
-        return observed.target().unverified().stream()
-                .map(vm -> new NotRecovered(vm, why))
-                .toList();
-    }
-
-    /**
-     * The taints that may have blocked VMs. DRBD's agent restores a taint while its cause lasts.
-     */
-    private Optional<FailureCause.BlockingTaints> remainingTaints(StartingVms s) {
-        String waitsFor = s.work().map(TaintRemovalRecord::waitsFor).orElse("");
-        return observed.taints().isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new FailureCause.BlockingTaints(observed.taints().described(), waitsFor));
-    }
-
-    /** Finds VMs that are scheduled where DRBD cannot open their disks, and closed nodes. */
-    static StartObstacles obstacles(AcceptedFailover accepted, Observation observed) {
-        Map<String, Set<String>> misplaced = new LinkedHashMap<>();
-        for (Observation.Vm vm : observed.target().vms()) {
-            if (vm.power() == Power.BETWEEN) {
-                misplaced.put(
-                        vm.name(),
-                        ClosedHosts.among(
-                                vm.remains().hosts(),
-                                accepted.target(),
-                                observed.replication().of(Set.of(vm.name())),
-                                observed.now()));
-            }
-        }
-        misplaced.values().removeIf(Set::isEmpty);
-        return new StartObstacles(
-                accepted.target(),
-                accepted.group().namespace(),
-                misplaced,
-                observed.target().closedNodes());
-    }
-
-    private static Decision failed(Cause cause) {
-        return Decision.of(new Failed(cause));
-    }
+  private static Decision failed(Cause cause) {
+    return Decision.of(new Failed(cause));
+  }
 }

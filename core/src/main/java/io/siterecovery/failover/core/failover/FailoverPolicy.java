@@ -58,363 +58,344 @@ import java.util.function.Supplier;
  */
 public final class FailoverPolicy {
 
-    public static Decision decide(Active state, Observation observed, String deployment) {
-        return new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment)
-                .decide(state);
-    }
+  public static Decision decide(Active state, Observation observed, String deployment) {
+    return new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment)
+        .decide(state);
+  }
 
-    /** The DRBD commands that the step waits for. */
-    static Optional<PendingCommands> pending(
-            AwaitingOperator state, Observation observed, String deployment) {
-        VerificationSteps steps =
-                new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment)
-                        .verificationSteps;
-        return observed.ownership().map(current -> steps.pending(state, current.ownership()));
-    }
+  /** The DRBD commands that the step waits for. */
+  static Optional<PendingCommands> pending(
+      AwaitingOperator state, Observation observed, String deployment) {
+    VerificationSteps steps =
+        new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment)
+            .verificationSteps;
+    return observed.ownership().map(current -> steps.pending(state, current.ownership()));
+  }
 
-    private final AcceptedFailover accepted;
-    private final Observation observed;
-    private final String deployment;
-    private final AfterTransfer afterTransfer;
-    private final Rollback rollback;
-    private final VerificationSteps verificationSteps;
+  private final AcceptedFailover accepted;
+  private final Observation observed;
+  private final String deployment;
+  private final AfterTransfer afterTransfer;
+  private final Rollback rollback;
+  private final VerificationSteps verificationSteps;
 
-    private FailoverPolicy(AcceptedFailover accepted, Observation observed, String deployment) {
-        this.accepted = accepted;
-        this.observed = observed;
-        this.deployment = deployment;
-        this.afterTransfer = new AfterTransfer(accepted, observed);
-        this.rollback = new Rollback(accepted, observed, deployment, afterTransfer);
-        this.verificationSteps =
-                new VerificationSteps(accepted, observed, deployment, rollback, afterTransfer);
-    }
+  private FailoverPolicy(AcceptedFailover accepted, Observation observed, String deployment) {
+    this.accepted = accepted;
+    this.observed = observed;
+    this.deployment = deployment;
+    this.afterTransfer = new AfterTransfer(accepted, observed);
+    this.rollback = new Rollback(accepted, observed, deployment, afterTransfer);
+    this.verificationSteps =
+        new VerificationSteps(accepted, observed, deployment, rollback, afterTransfer);
+  }
 
-    private Decision decide(Active state) {
-        if (observed.ownership().isEmpty()) {
-            return fail(new FailureCause.OwnershipDeleted(accepted.group()));
-        }
-        ObservedOwnership current = observed.ownership().get();
-        Ownership ownership = current.ownership();
-        boolean lockedByUs = ownership.isLockedBy(accepted.uid());
-        if (!lockedByUs && !mayTakeLock(state, ownership)) {
-            return fail(lockLost(ownership));
-        }
-        if (observed.frozen().isPresent()) {
-            return observed.isPast(state.deadline())
-                    ? fail(new ReadinessCause.Frozen(accepted.group(), observed.frozen().get()))
-                    : stay(state);
-        }
-        if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
-            Active renewed = withRenewedDeadline(state);
-            return renewed.equals(state)
-                    ? stay(
-                            state,
-                            new WriteOwnership(current, ownership.takenBy(observed.instanceId())))
-                    : moveTo(renewed);
-        }
-        if (lockedByUs
-                && observed.hold() == Observation.Hold.PREEMPTED
-                && !ownership.owner().isAt(accepted.target())) {
-            // A rollback would keep the lock until the VMs run. LockRelease returns the group at
-            // once.
-            return fail(new FailureCause.Preempted(accepted.group()));
-        }
-        return switch (state) {
-            case Proving s when verificationSteps.isGrantedEarly(ownership) ->
-                    moveTo(new Granting(accepted, s.proofFrom(), Rule.P, s.deadline()));
-            case Closing _ when !lockedByUs && observed.cancelled() ->
-                    fail(new RequestCause.CancelledBeforeStart());
-            case Closing s when !lockedByUs -> close(s, current);
-            case Closing _, StoppingVms _, Proving _, AwaitingOperator _
-                    when observed.cancelled() ->
-                    rollback.begin(new FailureCause.Cancelled());
-            case Closing _, StoppingVms _, Proving _, AwaitingOperator _
-                    when accepted.hasLost(observed.source()) ->
-                    rollback.begin(
-                            new FailureCause.SourceLost(
-                                    accepted.group(), accepted.source(), accepted.target()));
-            case Closing s -> awaitFence(s, ownership);
-            case StoppingVms s -> awaitStop(s, ownership);
-            case Proving s ->
-                    inCurrentTopics(s, s.proofFrom(), () -> verificationSteps.verify(s, ownership));
-            case AwaitingOperator s ->
-                    inCurrentTopics(
-                            s, s.proofFrom(), () -> verificationSteps.awaitOperator(s, ownership));
-            case Granting s -> verificationSteps.grant(s, current);
-            case RemovingTaints s -> afterTransfer.removeTaints(s);
-            case StartingVms s when !lockedByUs -> takeLock(s, current);
-            case StartingVms s -> afterTransfer.start(s);
-            case RollingBack s -> rollback.next(s, current);
-        };
+  private Decision decide(Active state) {
+    if (observed.ownership().isEmpty()) {
+      return fail(new FailureCause.OwnershipDeleted(accepted.group()));
     }
+    ObservedOwnership current = observed.ownership().get();
+    Ownership ownership = current.ownership();
+    boolean lockedByUs = ownership.isLockedBy(accepted.uid());
+    if (!lockedByUs && !mayTakeLock(state, ownership)) {
+      return fail(lockLost(ownership));
+    }
+    if (observed.frozen().isPresent()) {
+      return observed.isPast(state.deadline())
+          ? fail(new ReadinessCause.Frozen(accepted.group(), observed.frozen().get()))
+          : stay(state);
+    }
+    if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
+      Active renewed = withRenewedDeadline(state);
+      return renewed.equals(state)
+          ? stay(state, new WriteOwnership(current, ownership.takenBy(observed.instanceId())))
+          : moveTo(renewed);
+    }
+    if (lockedByUs
+        && observed.hold() == Observation.Hold.PREEMPTED
+        && !ownership.owner().isAt(accepted.target())) {
+      // A rollback would keep the lock until the VMs run. LockRelease returns the group at
+      // once.
+      return fail(new FailureCause.Preempted(accepted.group()));
+    }
+    return switch (state) {
+      case Proving s when verificationSteps.isGrantedEarly(ownership) ->
+          moveTo(new Granting(accepted, s.proofFrom(), Rule.P, s.deadline()));
+      case Closing _ when !lockedByUs && observed.cancelled() ->
+          fail(new RequestCause.CancelledBeforeStart());
+      case Closing s when !lockedByUs -> close(s, current);
+      case Closing _, StoppingVms _, Proving _, AwaitingOperator _ when observed.cancelled() ->
+          rollback.begin(new FailureCause.Cancelled());
+      case Closing _, StoppingVms _, Proving _, AwaitingOperator _
+          when accepted.hasLost(observed.source()) ->
+          rollback.begin(
+              new FailureCause.SourceLost(accepted.group(), accepted.source(), accepted.target()));
+      case Closing s -> awaitFence(s, ownership);
+      case StoppingVms s -> awaitStop(s, ownership);
+      case Proving s ->
+          inCurrentTopics(s, s.proofFrom(), () -> verificationSteps.verify(s, ownership));
+      case AwaitingOperator s ->
+          inCurrentTopics(s, s.proofFrom(), () -> verificationSteps.awaitOperator(s, ownership));
+      case Granting s -> verificationSteps.grant(s, current);
+      case RemovingTaints s -> afterTransfer.removeTaints(s);
+      case StartingVms s when !lockedByUs -> takeLock(s, current);
+      case StartingVms s -> afterTransfer.start(s);
+      case RollingBack s -> rollback.next(s, current);
+    };
+  }
 
-    /**
-     * If Kafka loses a topic, its offsets restart at 0 and no report would ever reach the stored
-     * end offset. Any end offset read after Close works equally well.
-     */
-    private Decision inCurrentTopics(
-            Active state, Map<String, Long> stored, Supplier<Decision> step) {
-        if (observed.topicEnds().isEmpty()) {
-            boolean behind =
-                    observed.replication().reports().stream()
-                            .anyMatch(
-                                    r ->
-                                            r.isCurrentAt(observed.now(), Freshness.PROOF)
-                                                    && r.acknowledgedOffset()
-                                                            < stored.getOrDefault(r.siteId(), 0L));
-            return behind && !observed.isPast(state.deadline())
-                    ? stay(state, new ReadTopicEnds())
-                    : step.get();
-        }
-        Map<String, Long> ends = observed.topicEnds().get();
-        boolean recreated =
-                ends.entrySet().stream()
-                        .anyMatch(end -> end.getValue() < stored.getOrDefault(end.getKey(), 0L));
-        return recreated
-                ? moveTo(new Proving(accepted, ends, observed.now().plus(accepted.limits().data())))
-                : step.get();
+  /**
+   * If Kafka loses a topic, its offsets restart at 0 and no report would ever reach the stored end
+   * offset. Any end offset read after Close works equally well.
+   */
+  private Decision inCurrentTopics(
+      Active state, Map<String, Long> stored, Supplier<Decision> step) {
+    if (observed.topicEnds().isEmpty()) {
+      boolean behind =
+          observed.replication().reports().stream()
+              .anyMatch(
+                  r ->
+                      r.isCurrentAt(observed.now(), Freshness.PROOF)
+                          && r.acknowledgedOffset() < stored.getOrDefault(r.siteId(), 0L));
+      return behind && !observed.isPast(state.deadline())
+          ? stay(state, new ReadTopicEnds())
+          : step.get();
     }
+    Map<String, Long> ends = observed.topicEnds().get();
+    boolean recreated =
+        ends.entrySet().stream()
+            .anyMatch(end -> end.getValue() < stored.getOrDefault(end.getKey(), 0L));
+    return recreated
+        ? moveTo(new Proving(accepted, ends, observed.now().plus(accepted.limits().data())))
+        : step.get();
+  }
 
-    /**
-     * Whether this state may begin without the lock. A failover takes the lock with Close, and a
-     * retry when it starts VMs. All other states need the lock.
-     */
-    private boolean mayTakeLock(Active state, Ownership ownership) {
-        return switch (state) {
-            case Closing _ -> true;
-            case StartingVms _ -> accepted.isRetry() && !ownership.hasRun(accepted.uid());
-            case StoppingVms _,
-                    Proving _,
-                    AwaitingOperator _,
-                    Granting _,
-                    RemovingTaints _,
-                    RollingBack _ ->
-                    false;
-        };
-    }
+  /**
+   * Whether this state may begin without the lock. A failover takes the lock with Close, and a
+   * retry when it starts VMs. All other states need the lock.
+   */
+  private boolean mayTakeLock(Active state, Ownership ownership) {
+    return switch (state) {
+      case Closing _ -> true;
+      case StartingVms _ -> accepted.isRetry() && !ownership.hasRun(accepted.uid());
+      case StoppingVms _,
+          Proving _,
+          AwaitingOperator _,
+          Granting _,
+          RemovingTaints _,
+          RollingBack _ ->
+          false;
+    };
+  }
 
-    private Decision takeLock(StartingVms s, ObservedOwnership current) {
-        Ownership ownership = current.ownership();
-        if (observed.cancelled()) {
-            return fail(new RequestCause.CancelledBeforeStart());
-        }
-        if (ownership.lock().isPresent()) {
-            return fail(Preflight.lockHeld(accepted.group(), ownership));
-        }
-        if (!ownership.owner().isAt(accepted.target())) {
-            return fail(activeSiteChanged(ownership));
-        }
-        if (observed.isPast(s.deadline())) {
-            return fail(
-                    new FailureCause.LockTimedOut(accepted.group(), accepted.limits().failover()));
-        }
-        return ownership.actsFor(observed.instanceId())
-                ? stay(
-                        s,
-                        new WriteOwnership(
-                                current,
-                                ownership.lockedBy(accepted.lock(), accepted.historyEntry())))
-                : stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
+  private Decision takeLock(StartingVms s, ObservedOwnership current) {
+    Ownership ownership = current.ownership();
+    if (observed.cancelled()) {
+      return fail(new RequestCause.CancelledBeforeStart());
     }
+    if (ownership.lock().isPresent()) {
+      return fail(Preflight.lockHeld(accepted.group(), ownership));
+    }
+    if (!ownership.owner().isAt(accepted.target())) {
+      return fail(activeSiteChanged(ownership));
+    }
+    if (observed.isPast(s.deadline())) {
+      return fail(new FailureCause.LockTimedOut(accepted.group(), accepted.limits().failover()));
+    }
+    return ownership.actsFor(observed.instanceId())
+        ? stay(
+            s,
+            new WriteOwnership(
+                current, ownership.lockedBy(accepted.lock(), accepted.historyEntry())))
+        : stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
+  }
 
-    /**
-     * Extends a deadline that passed while no instance was running, so that the next instance
-     * observes the clusters before the step fails.
-     */
-    private Active withRenewedDeadline(Active state) {
-        if (!observed.isPast(state.deadline())) {
-            return state;
-        }
-        Instant data =
-                FailoverTimeouts.earlier(
-                        observed.now().plus(accepted.limits().data()), accepted.deadline());
-        return switch (state) {
-            case Closing _, StoppingVms _, AwaitingOperator _ -> state;
-            case Proving s when s.held() || observed.isPast(data) -> s;
-            case Proving s -> new Proving(accepted, s.proofFrom(), data);
-            case Granting s when observed.isPast(data) -> s;
-            case Granting s -> new Granting(accepted, s.proofFrom(), s.by(), s.overridden(), data);
-            case RemovingTaints s ->
-                    new RemovingTaints(accepted, afterTransfer.withNewWindow(s.work()));
-            case StartingVms s ->
-                    new StartingVms(
-                            accepted,
-                            s.work().map(afterTransfer::withNewWindow),
-                            s.waiting(),
-                            afterTransfer.startDeadline());
-            case RollingBack s ->
-                    new RollingBack(accepted, s.why(), s.waiting(), rollback.deadline());
-        };
+  /**
+   * Extends a deadline that passed while no instance was running, so that the next instance
+   * observes the clusters before the step fails.
+   */
+  private Active withRenewedDeadline(Active state) {
+    if (!observed.isPast(state.deadline())) {
+      return state;
     }
+    Instant data =
+        FailoverTimeouts.earlier(
+            observed.now().plus(accepted.limits().data()), accepted.deadline());
+    return switch (state) {
+      case Closing _, StoppingVms _, AwaitingOperator _ -> state;
+      case Proving s when s.held() || observed.isPast(data) -> s;
+      case Proving s -> new Proving(accepted, s.proofFrom(), data);
+      case Granting s when observed.isPast(data) -> s;
+      case Granting s -> new Granting(accepted, s.proofFrom(), s.by(), s.overridden(), data);
+      case RemovingTaints s -> new RemovingTaints(accepted, afterTransfer.withNewWindow(s.work()));
+      case StartingVms s ->
+          new StartingVms(
+              accepted,
+              s.work().map(afterTransfer::withNewWindow),
+              s.waiting(),
+              afterTransfer.startDeadline());
+      case RollingBack s -> new RollingBack(accepted, s.why(), s.waiting(), rollback.deadline());
+    };
+  }
 
-    private Decision close(Closing s, ObservedOwnership current) {
-        Ownership ownership = current.ownership();
-        if (ownership.lock().isPresent()) {
-            return fail(Preflight.lockHeld(accepted.group(), ownership));
-        }
-        if (ownership.hasRun(accepted.uid())) {
-            return fail(new FailureCause.AlreadyRan(accepted.group()));
-        }
-        if (!isAtSource(ownership)) {
-            return fail(activeSiteChanged(ownership));
-        }
-        if (observed.isPast(s.deadline())) {
-            return fail(
-                    new FailureCause.LockTimedOut(accepted.group(), accepted.limits().failover()));
-        }
-        if (!ownership.actsFor(observed.instanceId())) {
-            return stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
-        }
-        Ownership closed =
-                accepted.isRecall()
-                        ? ownership.recall(
-                                accepted.lock(), accepted.historyEntry(), accepted.recalled())
-                        : ownership.close(
-                                accepted.source(),
-                                accepted.target(),
-                                accepted.lock(),
-                                accepted.historyEntry(),
-                                observed.source().desired());
-        return stay(s, new WriteOwnership(current, closed));
+  private Decision close(Closing s, ObservedOwnership current) {
+    Ownership ownership = current.ownership();
+    if (ownership.lock().isPresent()) {
+      return fail(Preflight.lockHeld(accepted.group(), ownership));
     }
+    if (ownership.hasRun(accepted.uid())) {
+      return fail(new FailureCause.AlreadyRan(accepted.group()));
+    }
+    if (!isAtSource(ownership)) {
+      return fail(activeSiteChanged(ownership));
+    }
+    if (observed.isPast(s.deadline())) {
+      return fail(new FailureCause.LockTimedOut(accepted.group(), accepted.limits().failover()));
+    }
+    if (!ownership.actsFor(observed.instanceId())) {
+      return stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
+    }
+    Ownership closed =
+        accepted.isRecall()
+            ? ownership.recall(accepted.lock(), accepted.historyEntry(), accepted.recalled())
+            : ownership.close(
+                accepted.source(),
+                accepted.target(),
+                accepted.lock(),
+                accepted.historyEntry(),
+                observed.source().desired());
+    return stay(s, new WriteOwnership(current, closed));
+  }
 
-    /**
-     * Whether the source still owns the group. An emergency failover may also take over a group
-     * that an earlier operation left without an active site.
-     */
-    private boolean isAtSource(Ownership ownership) {
-        return switch (ownership.owner()) {
-            case Owner.At(var at) ->
-                    at.equals(accepted.isRecall() ? accepted.target() : accepted.source());
-            case Owner.Moving(var from, _) ->
-                    accepted.isEmergency()
-                            && !accepted.isRecall()
-                            && from.equals(accepted.source());
-            case Owner.Unclaimed _ -> false;
-        };
-    }
+  /**
+   * Whether the source still owns the group. An emergency failover may also take over a group that
+   * an earlier operation left without an active site.
+   */
+  private boolean isAtSource(Ownership ownership) {
+    return switch (ownership.owner()) {
+      case Owner.At(var at) ->
+          at.equals(accepted.isRecall() ? accepted.target() : accepted.source());
+      case Owner.Moving(var from, _) ->
+          accepted.isEmergency() && !accepted.isRecall() && from.equals(accepted.source());
+      case Owner.Unclaimed _ -> false;
+    };
+  }
 
-    private Decision awaitFence(Closing s, Ownership ownership) {
-        if (!(ownership.owner() instanceof Owner.Moving || accepted.isRecall())) {
-            return fail(activeSiteChanged(ownership));
-        }
-        if (observed.isPast(s.deadline())) {
-            return rollback.begin(
-                    new FailureCause.SourceNotFenced(
-                            accepted.group(), accepted.source(), accepted.limits().failover()));
-        }
-        if (accepted.isEmergency() && !observed.source().reachable()) {
-            // The control plane cannot fence or stop VMs at an unreachable site. DRBD or a user has
-            // to confirm that they are not writing.
-            return observed.topicEnds().isEmpty()
-                    ? stay(s, new ReadTopicEnds())
-                    : verificationSteps.begin(observed.topicEnds().get());
-        }
-        if (!accepted.isEmergency() && !observed.obstacles().isEmpty()) {
-            // The target has changed since preflight, and this is the last moment at which the VMs
-            // still run.
-            return rollback.begin(
-                    ReadinessCause.CannotStart.of(
-                            accepted.group(), accepted.target(), observed.obstacles()));
-        }
-        if (!observed.source().isFencedWith(ownership.fencingToken(deployment, accepted.group()))) {
-            return stay(s);
-        }
-        return observed.fence() == Fence.UNTRIED
-                ? stay(s, new TryFence(accepted.source()))
-                : moveTo(new StoppingVms(accepted, stopDeadline(s.deadline())));
+  private Decision awaitFence(Closing s, Ownership ownership) {
+    if (!(ownership.owner() instanceof Owner.Moving || accepted.isRecall())) {
+      return fail(activeSiteChanged(ownership));
     }
+    if (observed.isPast(s.deadline())) {
+      return rollback.begin(
+          new FailureCause.SourceNotFenced(
+              accepted.group(), accepted.source(), accepted.limits().failover()));
+    }
+    if (accepted.isEmergency() && !observed.source().reachable()) {
+      // The control plane cannot fence or stop VMs at an unreachable site. DRBD or a user has
+      // to confirm that they are not writing.
+      return observed.topicEnds().isEmpty()
+          ? stay(s, new ReadTopicEnds())
+          : verificationSteps.begin(observed.topicEnds().get());
+    }
+    if (!accepted.isEmergency() && !observed.obstacles().isEmpty()) {
+      // The target has changed since preflight, and this is the last moment at which the VMs
+      // still run.
+      return rollback.begin(
+          ReadinessCause.CannotStart.of(accepted.group(), accepted.target(), observed.obstacles()));
+    }
+    if (!observed.source().isFencedWith(ownership.fencingToken(deployment, accepted.group()))) {
+      return stay(s);
+    }
+    return observed.fence() == Fence.UNTRIED
+        ? stay(s, new TryFence(accepted.source()))
+        : moveTo(new StoppingVms(accepted, stopDeadline(s.deadline())));
+  }
 
-    /** A partial failover stops waiting for VMs early enough to verify those that have stopped. */
-    private Instant stopDeadline(Instant deadline) {
-        Instant early = deadline.minus(accepted.limits().data());
-        return accepted.allowsPartial() && observed.now().isBefore(early) ? early : deadline;
-    }
+  /** A partial failover stops waiting for VMs early enough to verify those that have stopped. */
+  private Instant stopDeadline(Instant deadline) {
+    Instant early = deadline.minus(accepted.limits().data());
+    return accepted.allowsPartial() && observed.now().isBefore(early) ? early : deadline;
+  }
 
-    /** GroupPolicy stops the VMs, because this step is stored. */
-    private Decision awaitStop(StoppingVms s, Ownership ownership) {
-        boolean down =
-                observed.source().allStopped()
-                        || (accepted.isEmergency() && !observed.source().reachable());
-        if (down && observed.topicEnds().isPresent()) {
-            return verificationSteps.begin(observed.topicEnds().get());
-        }
-        if (observed.isPast(s.deadline()) && down) {
-            return rollback.begin(
-                    new FailureCause.DataNotVerified(
-                            accepted.group(),
-                            accepted.target(),
-                            List.of(new ReplicaIssue.KafkaOffsetsUnavailable()),
-                            List.of()));
-        }
-        if (observed.isPast(s.deadline())
-                && accepted.allowsPartial()
-                && observed.source().anyIs(Power.DOWN)) {
-            return moveTo(
-                    new StoppingVms(
-                            accepted.withMoreNotRecovered(notStopped()), accepted.deadline()));
-        }
-        if (observed.isPast(s.deadline())) {
-            return rollback.begin(
-                    new FailureCause.SourceDidNotStop(
-                            accepted.source(),
-                            observed.source().stillUp(accepted.group()),
-                            PendingCommands.frozenSource(accepted, observed)));
-        }
-        List<Effect> effects = new ArrayList<>();
-        if (observed.topicEnds().isEmpty()) {
-            effects.add(new ReadTopicEnds());
-        }
-        // VMs are stopped first. The group's desiredState follows, for users and tools that read
-        // it. If the group was stopped already, another value is a user's edit, which a rollback
-        // would not restore.
-        boolean writesDesiredState =
-                !observed.desiredStateWritten()
-                        && !accepted.isRecall()
-                        && !ownership.hasPendingState(DesiredPower.STOPPED);
-        if (!down && writesDesiredState && !observed.source().allAre(Power.UP)) {
-            effects.add(new SetDesiredState(accepted.source(), false));
-        }
-        return new Decision(s, effects);
+  /** GroupPolicy stops the VMs, because this step is stored. */
+  private Decision awaitStop(StoppingVms s, Ownership ownership) {
+    boolean down =
+        observed.source().allStopped()
+            || (accepted.isEmergency() && !observed.source().reachable());
+    if (down && observed.topicEnds().isPresent()) {
+      return verificationSteps.begin(observed.topicEnds().get());
     }
+    if (observed.isPast(s.deadline()) && down) {
+      return rollback.begin(
+          new FailureCause.DataNotVerified(
+              accepted.group(),
+              accepted.target(),
+              List.of(new ReplicaIssue.KafkaOffsetsUnavailable()),
+              List.of()));
+    }
+    if (observed.isPast(s.deadline())
+        && accepted.allowsPartial()
+        && observed.source().anyIs(Power.DOWN)) {
+      return moveTo(
+          new StoppingVms(accepted.withMoreNotRecovered(notStopped()), accepted.deadline()));
+    }
+    if (observed.isPast(s.deadline())) {
+      return rollback.begin(
+          new FailureCause.SourceDidNotStop(
+              accepted.source(),
+              observed.source().stillUp(accepted.group()),
+              PendingCommands.frozenSource(accepted, observed)));
+    }
+    List<Effect> effects = new ArrayList<>();
+    if (observed.topicEnds().isEmpty()) {
+      effects.add(new ReadTopicEnds());
+    }
+    // VMs are stopped first. The group's desiredState follows, for users and tools that read
+    // it. If the group was stopped already, another value is a user's edit, which a rollback
+    // would not restore.
+    boolean writesDesiredState =
+        !observed.desiredStateWritten()
+            && !accepted.isRecall()
+            && !ownership.hasPendingState(DesiredPower.STOPPED);
+    if (!down && writesDesiredState && !observed.source().allAre(Power.UP)) {
+      effects.add(new SetDesiredState(accepted.source(), false));
+    }
+    return new Decision(s, effects);
+  }
 
-    private List<NotRecovered> notStopped() {
-        return observed.source().vms().stream()
-                .filter(vm -> vm.power() != Power.DOWN)
-                .map(Observation.Vm::name)
-                .map(
-                        vm ->
-                                new NotRecovered(
-                                        vm,
-                                        VmMessages.didNotStop(
-                                                vm,
-                                                accepted.group().namespace(),
-                                                accepted.source(),
-                                                accepted.target())))
-                .toList();
-    }
+  private List<NotRecovered> notStopped() {
+    return observed.source().vms().stream()
+        .filter(vm -> vm.power() != Power.DOWN)
+        .map(Observation.Vm::name)
+        .map(
+            vm ->
+                new NotRecovered(
+                    vm,
+                    VmMessages.didNotStop(
+                        vm, accepted.group().namespace(), accepted.source(), accepted.target())))
+        .toList();
+  }
 
-    private Cause lockLost(Ownership ownership) {
-        return ownership.lock().isEmpty()
-                ? new FailureCause.OwnershipDeleted(accepted.group())
-                : new FailureCause.LockLost(
-                        accepted.group(), ownership.owner(), ownership.lock().get().failover());
-    }
+  private Cause lockLost(Ownership ownership) {
+    return ownership.lock().isEmpty()
+        ? new FailureCause.OwnershipDeleted(accepted.group())
+        : new FailureCause.LockLost(
+            accepted.group(), ownership.owner(), ownership.lock().get().failover());
+  }
 
-    private Cause activeSiteChanged(Ownership ownership) {
-        return new FailureCause.ActiveSiteChanged(
-                accepted.group(), accepted.source(), ownership.owner());
-    }
+  private Cause activeSiteChanged(Ownership ownership) {
+    return new FailureCause.ActiveSiteChanged(
+        accepted.group(), accepted.source(), ownership.owner());
+  }
 
-    private static Decision fail(Cause cause) {
-        return moveTo(new Failed(cause));
-    }
+  private static Decision fail(Cause cause) {
+    return moveTo(new Failed(cause));
+  }
 
-    private static Decision moveTo(FailoverState next) {
-        return Decision.of(next);
-    }
+  private static Decision moveTo(FailoverState next) {
+    return Decision.of(next);
+  }
 
-    private static Decision stay(FailoverState same, Effect... effects) {
-        return Decision.of(same, effects);
-    }
+  private static Decision stay(FailoverState same, Effect... effects) {
+    return Decision.of(same, effects);
+  }
 }

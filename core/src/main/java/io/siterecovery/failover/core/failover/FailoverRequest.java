@@ -15,74 +15,74 @@ import java.util.Optional;
  * @param restored the object is a copy of a request that was already accepted
  */
 public record FailoverRequest(
-        String uid,
-        String name,
-        String origin,
-        String originName,
-        Instant requestedAt,
-        FailoverSpec spec,
-        boolean restored) {
+    String uid,
+    String name,
+    String origin,
+    String originName,
+    Instant requestedAt,
+    FailoverSpec spec,
+    boolean restored) {
 
-    public FailoverRequest(
-            String uid,
-            String name,
-            String origin,
-            String originName,
-            Instant requestedAt,
-            FailoverSpec spec) {
-        this(uid, name, origin, originName, requestedAt, spec, false);
-    }
+  public FailoverRequest(
+      String uid,
+      String name,
+      String origin,
+      String originName,
+      Instant requestedAt,
+      FailoverSpec spec) {
+    this(uid, name, origin, originName, requestedAt, spec, false);
+  }
 
-    public boolean isEmergency() {
-        return "emergency".equals(spec.failoverType());
-    }
+  public boolean isEmergency() {
+    return "emergency".equals(spec.failoverType());
+  }
 
-    public boolean isForced() {
-        return Boolean.TRUE.equals(spec.force());
-    }
+  public boolean isForced() {
+    return Boolean.TRUE.equals(spec.force());
+  }
 
-    /** Whether the failover may proceed without VMs that cannot be recovered. */
-    public boolean allowsPartial() {
-        return isEmergency() || "Allow".equals(spec.partial());
-    }
+  /** Whether the failover may proceed without VMs that cannot be recovered. */
+  public boolean allowsPartial() {
+    return isEmergency() || "Allow".equals(spec.partial());
+  }
 
-    /** Whether it repairs the replication instead of failing the group over. */
-    public boolean isReprotect() {
-        return spec.reprotect() != null;
-    }
+  /** Whether it repairs the replication instead of failing the group over. */
+  public boolean isReprotect() {
+    return spec.reprotect() != null;
+  }
 
-    /** The ids of the diverged data that the user has approved for discarding. */
-    List<String> discards() {
-        return Optional.ofNullable(spec.reprotect())
-                .map(FailoverSpec.Reprotect::discard)
-                .orElse(List.of());
-    }
+  /** The ids of the diverged data that the user has approved for discarding. */
+  List<String> discards() {
+    return Optional.ofNullable(spec.reprotect())
+        .map(FailoverSpec.Reprotect::discard)
+        .orElse(List.of());
+  }
 
-    public boolean isDryRun() {
-        return Boolean.TRUE.equals(spec.dryRun());
-    }
+  public boolean isDryRun() {
+    return Boolean.TRUE.equals(spec.dryRun());
+  }
 
-    public AcceptedFailover.Kind kind() {
-        return AcceptedFailover.Kind.of(this);
-    }
+  public AcceptedFailover.Kind kind() {
+    return AcceptedFailover.Kind.of(this);
+  }
 
-    /** The same request, cancelled. */
-    public FailoverRequest asCancelled() {
-        return new FailoverRequest(
-                uid,
-                name,
-                origin,
-                originName,
-                requestedAt,
-                FailoverSpecBuilder.builder(spec).cancel(true).build(),
-                restored);
-    }
+  /** The same request, cancelled. */
+  public FailoverRequest asCancelled() {
+    return new FailoverRequest(
+        uid,
+        name,
+        origin,
+        originName,
+        requestedAt,
+        FailoverSpecBuilder.builder(spec).cancel(true).build(),
+        restored);
+  }
 
-    public boolean hasHold() {
-        return Boolean.TRUE.equals(spec.hold());
-    }
+  public boolean hasHold() {
+    return Boolean.TRUE.equals(spec.hold());
+  }
 
-    public boolean isCancelled() {
-        return Boolean.TRUE.equals(spec.cancel());
-    }
+  public boolean isCancelled() {
+    return Boolean.TRUE.equals(spec.cancel());
+  }
 }

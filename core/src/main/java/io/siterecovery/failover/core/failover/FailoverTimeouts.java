@@ -16,26 +16,26 @@ import java.util.List;
  * @param operator OPERATOR_TIMEOUT: until an administrator has run the manual commands
  */
 public record FailoverTimeouts(
-        Duration failover, Duration data, Duration start, Duration taints, Duration operator) {
+    Duration failover, Duration data, Duration start, Duration taints, Duration operator) {
 
-    public static final FailoverTimeouts DEFAULT =
-            new FailoverTimeouts(
-                    Duration.ofMinutes(5),
-                    Duration.ofSeconds(30),
-                    Duration.ofMinutes(2),
-                    Duration.ofSeconds(30),
-                    Duration.ofHours(1));
+  public static final FailoverTimeouts DEFAULT =
+      new FailoverTimeouts(
+          Duration.ofMinutes(5),
+          Duration.ofSeconds(30),
+          Duration.ofMinutes(2),
+          Duration.ofSeconds(30),
+          Duration.ofHours(1));
 
-    /** Names of the limits in a ProtectionZone, and as annotations of a Failover. */
-    public static final List<String> NAMES =
-            List.of(
-                    "FAILOVER_TIMEOUT",
-                    "DRBD_WAIT_TIME",
-                    "VM_START_TIMEOUT",
-                    "TAINT_REMOVAL_WINDOW",
-                    "OPERATOR_TIMEOUT");
+  /** Names of the limits in a ProtectionZone, and as annotations of a Failover. */
+  public static final List<String> NAMES =
+      List.of(
+          "FAILOVER_TIMEOUT",
+          "DRBD_WAIT_TIME",
+          "VM_START_TIMEOUT",
+          "TAINT_REMOVAL_WINDOW",
+          "OPERATOR_TIMEOUT");
 
-    static Instant earlier(Instant a, Instant b) {
-        return a.isBefore(b) ? a : b;
-    }
+  static Instant earlier(Instant a, Instant b) {
+    return a.isBefore(b) ? a : b;
+  }
 }

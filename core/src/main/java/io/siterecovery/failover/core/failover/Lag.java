@@ -28,117 +28,106 @@ import java.util.function.Function;
  */
 public record Lag(boolean behind, Duration lost) {
 
-    /** Decides a step with its extended deadline. The extension alone is not worth a write. */
-    public Decision decide(Active stored, Function<Active, Decision> step) {
-        Active extended = extend(stored);
-        Decision decision = step.apply(extended);
-        return decision.next().equals(extended)
-                ? new Decision(stored, decision.effects())
-                : decision;
-    }
+  /** Decides a step with its extended deadline. The extension alone is not worth a write. */
+  public Decision decide(Active stored, Function<Active, Decision> step) {
+    Active extended = extend(stored);
+    Decision decision = step.apply(extended);
+    return decision.next().equals(extended) ? new Decision(stored, decision.effects()) : decision;
+  }
 
-    /** Decides a request with its extended deadline. */
-    public FailoverState evaluate(Pending stored, Function<Pending, FailoverState> preflight) {
-        Pending extended = extend(stored);
-        FailoverState next = preflight.apply(extended);
-        return next.equals(extended) ? stored : next;
-    }
+  /** Decides a request with its extended deadline. */
+  public FailoverState evaluate(Pending stored, Function<Pending, FailoverState> preflight) {
+    Pending extended = extend(stored);
+    FailoverState next = preflight.apply(extended);
+    return next.equals(extended) ? stored : next;
+  }
 
-    /**
-     * Whether the step waits for the control plane to catch up. It would otherwise take unread
-     * heartbeats for silence: at the target that fails it, and at the source it hides a writer.
-     */
-    public boolean holds(Active state, Observation observed) {
-        boolean verifies =
-                switch (state) {
-                    case Proving _, AwaitingOperator _, Granting _ -> true;
-                    case Closing _, StoppingVms _, RemovingTaints _, StartingVms _, RollingBack _ ->
-                            false;
-                };
-        return behind
-                && verifies
-                && !observed.cancelled()
-                && observed.hold() != Observation.Hold.PREEMPTED
-                && mayWait(state, observed.now());
-    }
-
-    /**
-     * Whether preflight waits for the control plane to catch up. A request still expires, because
-     * its confirmation describes the time when it was given. A queued one has to renew its
-     * deadline.
-     */
-    public boolean holds(
-            Pending pending, FailoverRequest request, FailoverTimeouts limits, Instant now) {
-        return behind
-                && !request.isCancelled()
-                && (pending.queued()
-                        ? now.isBefore(pending.deadline())
-                        : mayWait(request, limits, now));
-    }
-
-    /**
-     * The extended deadline if it has passed, unless the step may no longer wait for late facts.
-     */
-    public Optional<Instant> missedDeadline(
-            FailoverState state, FailoverRequest request, FailoverTimeouts limits, Instant now) {
-        Optional<Instant> deadline =
-                switch (state) {
-                    case Pending pending when !pending.queued() && mayWait(request, limits, now) ->
-                            Optional.of(extend(pending).deadline());
-                    case Active active when mayWait(active, now) ->
-                            Optional.of(extend(active).deadline());
-                    case Pending _, Active _, Finished _ -> Optional.empty();
-                };
-        return deadline.filter(at -> now.isAfter(at) && !request.isCancelled());
-    }
-
-    private static boolean mayWait(FailoverRequest request, FailoverTimeouts limits, Instant now) {
-        return !now.isAfter(request.requestedAt().plus(limits.failover()));
-    }
-
-    private static boolean mayWait(Active state, Instant now) {
-        return !now.isAfter(state.deadline().plus(maxExtension(state.accepted())));
-    }
-
-    /** A queued request renews its own deadline. */
-    public Pending extend(Pending pending) {
-        return pending.queued() ? pending : new Pending(pending.deadline().plus(lost));
-    }
-
-    public Active extend(Active state) {
-        if (lost.isZero()) {
-            return state;
-        }
-        Duration max = maxExtension(state.accepted());
-        Duration by = lost.compareTo(max) < 0 ? lost : max;
-        Instant later = state.deadline().plus(by);
-        return switch (state) {
-            case Closing(var accepted, _) -> new Closing(accepted, later);
-            case StoppingVms(var accepted, _) -> new StoppingVms(accepted, later);
-            // A hold waits for a person, and ends at a fixed time.
-            case Proving s when s.held() -> s;
-            case Proving(var accepted, var from, var held, _) ->
-                    new Proving(accepted, from, held, later);
-            case AwaitingOperator(var accepted, var from, var commands, _) ->
-                    new AwaitingOperator(accepted, from, commands, later);
-            case Granting(var accepted, var from, var rule, var overridden, _) ->
-                    new Granting(accepted, from, rule, overridden, later);
-            case RemovingTaints(var accepted, var work) ->
-                    new RemovingTaints(accepted, extend(work, by));
-            case StartingVms(var accepted, var work, var waiting, _) ->
-                    new StartingVms(accepted, work.map(w -> extend(w, by)), waiting, later);
-            case RollingBack(var accepted, var why, var waiting, _) ->
-                    new RollingBack(accepted, why, waiting, later);
+  /**
+   * Whether the step waits for the control plane to catch up. It would otherwise take unread
+   * heartbeats for silence: at the target that fails it, and at the source it hides a writer.
+   */
+  public boolean holds(Active state, Observation observed) {
+    boolean verifies =
+        switch (state) {
+          case Proving _, AwaitingOperator _, Granting _ -> true;
+          case Closing _, StoppingVms _, RemovingTaints _, StartingVms _, RollingBack _ -> false;
         };
-    }
+    return behind
+        && verifies
+        && !observed.cancelled()
+        && observed.hold() != Observation.Hold.PREEMPTED
+        && mayWait(state, observed.now());
+  }
 
-    private static TaintRemovalRecord extend(TaintRemovalRecord work, Duration by) {
-        return new TaintRemovalRecord(
-                work.until().plus(by), work.removed(), work.despite(), work.waitsFor());
-    }
+  /**
+   * Whether preflight waits for the control plane to catch up. A request still expires, because its
+   * confirmation describes the time when it was given. A queued one has to renew its deadline.
+   */
+  public boolean holds(
+      Pending pending, FailoverRequest request, FailoverTimeouts limits, Instant now) {
+    return behind
+        && !request.isCancelled()
+        && (pending.queued() ? now.isBefore(pending.deadline()) : mayWait(request, limits, now));
+  }
 
-    /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
-    private static Duration maxExtension(AcceptedFailover accepted) {
-        return accepted.isEmergency() ? accepted.limits().operator() : accepted.limits().failover();
+  /** The extended deadline if it has passed, unless the step may no longer wait for late facts. */
+  public Optional<Instant> missedDeadline(
+      FailoverState state, FailoverRequest request, FailoverTimeouts limits, Instant now) {
+    Optional<Instant> deadline =
+        switch (state) {
+          case Pending pending when !pending.queued() && mayWait(request, limits, now) ->
+              Optional.of(extend(pending).deadline());
+          case Active active when mayWait(active, now) -> Optional.of(extend(active).deadline());
+          case Pending _, Active _, Finished _ -> Optional.empty();
+        };
+    return deadline.filter(at -> now.isAfter(at) && !request.isCancelled());
+  }
+
+  private static boolean mayWait(FailoverRequest request, FailoverTimeouts limits, Instant now) {
+    return !now.isAfter(request.requestedAt().plus(limits.failover()));
+  }
+
+  private static boolean mayWait(Active state, Instant now) {
+    return !now.isAfter(state.deadline().plus(maxExtension(state.accepted())));
+  }
+
+  /** A queued request renews its own deadline. */
+  public Pending extend(Pending pending) {
+    return pending.queued() ? pending : new Pending(pending.deadline().plus(lost));
+  }
+
+  public Active extend(Active state) {
+    if (lost.isZero()) {
+      return state;
     }
+    Duration max = maxExtension(state.accepted());
+    Duration by = lost.compareTo(max) < 0 ? lost : max;
+    Instant later = state.deadline().plus(by);
+    return switch (state) {
+      case Closing(var accepted, _) -> new Closing(accepted, later);
+      case StoppingVms(var accepted, _) -> new StoppingVms(accepted, later);
+      // A hold waits for a person, and ends at a fixed time.
+      case Proving s when s.held() -> s;
+      case Proving(var accepted, var from, var held, _) -> new Proving(accepted, from, held, later);
+      case AwaitingOperator(var accepted, var from, var commands, _) ->
+          new AwaitingOperator(accepted, from, commands, later);
+      case Granting(var accepted, var from, var rule, var overridden, _) ->
+          new Granting(accepted, from, rule, overridden, later);
+      case RemovingTaints(var accepted, var work) -> new RemovingTaints(accepted, extend(work, by));
+      case StartingVms(var accepted, var work, var waiting, _) ->
+          new StartingVms(accepted, work.map(w -> extend(w, by)), waiting, later);
+      case RollingBack(var accepted, var why, var waiting, _) ->
+          new RollingBack(accepted, why, waiting, later);
+    };
+  }
+
+  private static TaintRemovalRecord extend(TaintRemovalRecord work, Duration by) {
+    return new TaintRemovalRecord(
+        work.until().plus(by), work.removed(), work.despite(), work.waitsFor());
+  }
+
+  /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
+  private static Duration maxExtension(AcceptedFailover accepted) {
+    return accepted.isEmergency() ? accepted.limits().operator() : accepted.limits().failover();
+  }
 }

@@ -14,18 +14,18 @@ import java.util.Optional;
  */
 public record MissingPrerequisite(Optional<String> vm, String what, boolean nowhere) {
 
-    public MissingPrerequisite(String what) {
-        this(Optional.empty(), what, false);
-    }
+  public MissingPrerequisite(String what) {
+    this(Optional.empty(), what, false);
+  }
 
-    /** Why the VM cannot start at the site, and how to fix that. */
-    public static String remedy(Collection<MissingPrerequisite> all, ClusterId site) {
-        return all.stream().anyMatch(MissingPrerequisite::nowhere)
-                ? VmMessages.notFound()
-                : VmMessages.resourcesMissing(site, names(all));
-    }
+  /** Why the VM cannot start at the site, and how to fix that. */
+  public static String remedy(Collection<MissingPrerequisite> all, ClusterId site) {
+    return all.stream().anyMatch(MissingPrerequisite::nowhere)
+        ? VmMessages.notFound()
+        : VmMessages.resourcesMissing(site, names(all));
+  }
 
-    static List<String> names(Collection<MissingPrerequisite> all) {
-        return all.stream().map(MissingPrerequisite::what).distinct().toList();
-    }
+  static List<String> names(Collection<MissingPrerequisite> all) {
+    return all.stream().map(MissingPrerequisite::what).distinct().toList();
+  }
 }

@@ -16,34 +16,33 @@ import java.util.stream.Stream;
  */
 public record NotRecovered(String vm, String why) {
 
-    /** The schema's limit per VM. The API server would reject a longer status. */
-    private static final int MAX = 1024;
+  /** The schema's limit per VM. The API server would reject a longer status. */
+  private static final int MAX = 1024;
 
-    private static final int MAX_STEPS = 3;
+  private static final int MAX_STEPS = 3;
 
-    public NotRecovered {
-        why = why.length() <= MAX ? why : why.substring(0, MAX - 1) + "…";
-    }
+  public NotRecovered {
+    why = why.length() <= MAX ? why : why.substring(0, MAX - 1) + "…";
+  }
 
-    public static Set<String> names(Collection<NotRecovered> all) {
-        return all.stream().map(NotRecovered::vm).collect(Collectors.toCollection(TreeSet::new));
-    }
+  public static Set<String> names(Collection<NotRecovered> all) {
+    return all.stream().map(NotRecovered::vm).collect(Collectors.toCollection(TreeSet::new));
+  }
 
-    /**
-     * Lists the VMs and their reasons in one line, followed by the next steps, which they often
-     * share. Long lists are truncated.
-     */
-    public static String describe(List<NotRecovered> all) {
-        String reasons =
-                Message.list(
-                        all.stream().map(l -> l.vm() + ": " + l.why().split("\n", 2)[0]).toList());
-        return Stream.concat(
-                        Stream.of(reasons),
-                        all.stream()
-                                .flatMap(l -> l.why().lines().skip(1))
-                                .filter(line -> !line.startsWith("Seen: "))
-                                .distinct()
-                                .limit(MAX_STEPS))
-                .collect(Collectors.joining("\n"));
-    }
+  /**
+   * Lists the VMs and their reasons in one line, followed by the next steps, which they often
+   * share. Long lists are truncated.
+   */
+  public static String describe(List<NotRecovered> all) {
+    String reasons =
+        Message.list(all.stream().map(l -> l.vm() + ": " + l.why().split("\n", 2)[0]).toList());
+    return Stream.concat(
+            Stream.of(reasons),
+            all.stream()
+                .flatMap(l -> l.why().lines().skip(1))
+                .filter(line -> !line.startsWith("Seen: "))
+                .distinct()
+                .limit(MAX_STEPS))
+        .collect(Collectors.joining("\n"));
+  }
 }

@@ -24,59 +24,59 @@ import java.util.Optional;
  * @param obstacles what would keep VMs from starting at the target; empty in an emergency
  */
 public record ObservedGroup(
-        Optional<Ownership> ownership,
-        Optional<String> failure,
-        Health health,
-        List<MissingPrerequisite> missingAtTarget,
-        Map<ClusterId, Side> sides,
-        Replication replication,
-        boolean syncing,
-        Optional<Refusal> refused,
-        Optional<String> frozen,
-        List<String> remarks,
-        StopObstacles stuck,
-        List<Obstacle> obstacles) {
+    Optional<Ownership> ownership,
+    Optional<String> failure,
+    Health health,
+    List<MissingPrerequisite> missingAtTarget,
+    Map<ClusterId, Side> sides,
+    Replication replication,
+    boolean syncing,
+    Optional<Refusal> refused,
+    Optional<String> frozen,
+    List<String> remarks,
+    StopObstacles stuck,
+    List<Obstacle> obstacles) {
 
-    public ObservedGroup(
-            Optional<Ownership> ownership,
-            Optional<String> failure,
-            Health health,
-            List<MissingPrerequisite> missingAtTarget,
-            Map<ClusterId, Side> sides,
-            Replication replication,
-            boolean syncing,
-            Optional<Refusal> refused,
-            Optional<String> frozen,
-            List<String> remarks,
-            StopObstacles stuck) {
-        this(
-                ownership,
-                failure,
-                health,
-                missingAtTarget,
-                sides,
-                replication,
-                syncing,
-                refused,
-                frozen,
-                remarks,
-                stuck,
-                List.of());
+  public ObservedGroup(
+      Optional<Ownership> ownership,
+      Optional<String> failure,
+      Health health,
+      List<MissingPrerequisite> missingAtTarget,
+      Map<ClusterId, Side> sides,
+      Replication replication,
+      boolean syncing,
+      Optional<Refusal> refused,
+      Optional<String> frozen,
+      List<String> remarks,
+      StopObstacles stuck) {
+    this(
+        ownership,
+        failure,
+        health,
+        missingAtTarget,
+        sides,
+        replication,
+        syncing,
+        refused,
+        frozen,
+        remarks,
+        stuck,
+        List.of());
+  }
+
+  /**
+   * @param reason what is wrong or unknown; empty if healthy
+   * @param resync the remaining part of a running resync
+   */
+  public record Health(State state, String reason, Optional<Resync> resync) {
+    public Health(State state, String reason) {
+      this(state, reason, Optional.empty());
     }
 
-    /**
-     * @param reason what is wrong or unknown; empty if healthy
-     * @param resync the remaining part of a running resync
-     */
-    public record Health(State state, String reason, Optional<Resync> resync) {
-        public Health(State state, String reason) {
-            this(state, reason, Optional.empty());
-        }
-
-        public enum State {
-            HEALTHY,
-            DEGRADED,
-            UNKNOWN
-        }
+    public enum State {
+      HEALTHY,
+      DEGRADED,
+      UNKNOWN
     }
+  }
 }

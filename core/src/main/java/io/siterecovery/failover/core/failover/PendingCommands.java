@@ -24,97 +24,92 @@ import java.util.Set;
  */
 record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean overdue) {
 
-    /** Time for a request, its result and one retry. */
-    private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(30);
+  /** Time for a request, its result and one retry. */
+  private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(30);
 
-    static PendingCommands since(
-            Instant start, AcceptedFailover accepted, List<DrbdCommand> all, Instant now) {
-        return new PendingCommands(accepted, all, start.plus(AGENT_TIMEOUT).isBefore(now));
-    }
+  static PendingCommands since(
+      Instant start, AcceptedFailover accepted, List<DrbdCommand> all, Instant now) {
+    return new PendingCommands(accepted, all, start.plus(AGENT_TIMEOUT).isBefore(now));
+  }
 
-    /**
-     * DRBD refuses writes at a site that lost its quorum together with the other site, even if it
-     * has been the active site all along.
-     */
-    static PendingCommands toStart(FailoverState.StartingVms step, Observation observed) {
-        AcceptedFailover accepted = step.accepted();
-        boolean promotes =
-                accepted.isConfirmed() || (accepted.wasHeld() && observed.source().lost());
-        List<DrbdCommand> all =
-                observed.target().vms().stream()
-                        .filter(_ -> promotes && observed.target().reachable())
-                        .filter(vm -> vm.power() != Power.UP)
-                        .flatMap(
-                                vm ->
-                                        EmergencyProof.commandsAt(
-                                                accepted.target(),
-                                                observed.replication().of(Set.of(vm.name())),
-                                                vm.remains().hosts(),
-                                                observed.now())
-                                                .stream())
-                        .toList();
-        Instant start =
-                step.deadline().minus(observed.target().startTimeout(accepted.limits().start()));
-        return since(start, accepted, all, observed.now());
-    }
+  /**
+   * DRBD refuses writes at a site that lost its quorum together with the other site, even if it has
+   * been the active site all along.
+   */
+  static PendingCommands toStart(FailoverState.StartingVms step, Observation observed) {
+    AcceptedFailover accepted = step.accepted();
+    boolean promotes = accepted.isConfirmed() || (accepted.wasHeld() && observed.source().lost());
+    List<DrbdCommand> all =
+        observed.target().vms().stream()
+            .filter(_ -> promotes && observed.target().reachable())
+            .filter(vm -> vm.power() != Power.UP)
+            .flatMap(
+                vm ->
+                    EmergencyProof.commandsAt(
+                        accepted.target(),
+                        observed.replication().of(Set.of(vm.name())),
+                        vm.remains().hosts(),
+                        observed.now())
+                        .stream())
+            .toList();
+    Instant start =
+        step.deadline().minus(observed.target().startTimeout(accepted.limits().start()));
+    return since(start, accepted, all, observed.now());
+  }
 
-    /** Present if VMs cannot stop at the source because DRBD has suspended their I/O. */
-    static Optional<SuspendedIo> frozenSource(AcceptedFailover accepted, Observation observed) {
-        List<DrbdCommand> frozen =
-                new StuckReplicas(observed.replication(), observed.now())
-                        .frozenPrimaries(accepted.source());
-        if (frozen.isEmpty()) {
-            return Optional.empty();
-        }
-        List<DrbdCommand> manual =
-                frozen.stream().filter(c -> !c.agentCanRun() || c.hasFailed()).toList();
-        return Optional.of(
-                new SuspendedIo(
-                        accepted.source(),
-                        accepted.isEmergency(),
-                        manual.isEmpty()
-                                ? Optional.empty()
-                                : Optional.of(DrbdCommands.manual(manual))));
+  /** Present if VMs cannot stop at the source because DRBD has suspended their I/O. */
+  static Optional<SuspendedIo> frozenSource(AcceptedFailover accepted, Observation observed) {
+    List<DrbdCommand> frozen =
+        new StuckReplicas(observed.replication(), observed.now())
+            .frozenPrimaries(accepted.source());
+    if (frozen.isEmpty()) {
+      return Optional.empty();
     }
+    List<DrbdCommand> manual =
+        frozen.stream().filter(c -> !c.agentCanRun() || c.hasFailed()).toList();
+    return Optional.of(
+        new SuspendedIo(
+            accepted.source(),
+            accepted.isEmergency(),
+            manual.isEmpty() ? Optional.empty() : Optional.of(DrbdCommands.manual(manual))));
+  }
 
-    /** Whether node agents are still expected to run some of the commands. */
-    boolean awaitsAgents() {
-        return !overdue && all.stream().anyMatch(this::isForAgent);
-    }
+  /** Whether node agents are still expected to run some of the commands. */
+  boolean awaitsAgents() {
+    return !overdue && all.stream().anyMatch(this::isForAgent);
+  }
 
-    List<DrbdCommand> manual() {
-        return all.stream().filter(command -> overdue || !isForAgent(command)).toList();
-    }
+  List<DrbdCommand> manual() {
+    return all.stream().filter(command -> overdue || !isForAgent(command)).toList();
+  }
 
-    /** The commands in the status. Administrators are asked only when the agents have finished. */
-    List<String> printed() {
-        return awaitsAgents() ? List.of() : DrbdCommands.texts(all);
-    }
+  /** The commands in the status. Administrators are asked only when the agents have finished. */
+  List<String> printed() {
+    return awaitsAgents() ? List.of() : DrbdCommands.texts(all);
+  }
 
-    List<Effect> effects() {
-        List<DrbdCommand> promotions =
-                all.stream().filter(c -> isPromotion(c) && isForAgent(c)).toList();
-        return promotions.isEmpty()
-                ? List.of()
-                : List.of(new Effect.RequestDrbdActions(promotions));
-    }
+  List<Effect> effects() {
+    List<DrbdCommand> promotions =
+        all.stream().filter(c -> isPromotion(c) && isForAgent(c)).toList();
+    return promotions.isEmpty() ? List.of() : List.of(new Effect.RequestDrbdActions(promotions));
+  }
 
-    /** Why administrators have to run {@link #manual}. */
-    String whyManual() {
-        return manual().stream().anyMatch(c -> c.agentCanRun() && !isConfirmed(c))
-                ? "node agents force a promotion only for a Failover with force: true"
-                : DrbdCommands.whyManual(manual());
-    }
+  /** Why administrators have to run {@link #manual}. */
+  String whyManual() {
+    return manual().stream().anyMatch(c -> c.agentCanRun() && !isConfirmed(c))
+        ? "node agents force a promotion only for a Failover with force: true"
+        : DrbdCommands.whyManual(manual());
+  }
 
-    private boolean isForAgent(DrbdCommand command) {
-        return command.agentCanRun() && isConfirmed(command);
-    }
+  private boolean isForAgent(DrbdCommand command) {
+    return command.agentCanRun() && isConfirmed(command);
+  }
 
-    private boolean isConfirmed(DrbdCommand command) {
-        return accepted.mayPromote() || !isPromotion(command);
-    }
+  private boolean isConfirmed(DrbdCommand command) {
+    return accepted.mayPromote() || !isPromotion(command);
+  }
 
-    static boolean isPromotion(DrbdCommand command) {
-        return command.action().equals(Optional.of(DrbdAction.REGAIN_QUORUM));
-    }
+  static boolean isPromotion(DrbdCommand command) {
+    return command.action().equals(Optional.of(DrbdAction.REGAIN_QUORUM));
+  }
 }

@@ -31,325 +31,304 @@ import java.util.Set;
  */
 public final class Preflight {
 
-    /** Returns the facts about some VMs of a group, as if they were the whole group. */
-    @FunctionalInterface
-    public interface Parts {
-        ObservedGroup of(Set<String> vms);
+  /** Returns the facts about some VMs of a group, as if they were the whole group. */
+  @FunctionalInterface
+  public interface Parts {
+    ObservedGroup of(Set<String> vms);
+  }
+
+  /** The result of looking up the group that the request names. */
+  public sealed interface Subject {
+    /**
+     * @param similar groups whose names are close to the requested one
+     */
+    record Unknown(List<GroupId> similar) implements Subject {
+      public Unknown() {
+        this(List.of());
+      }
     }
 
-    /** The result of looking up the group that the request names. */
-    public sealed interface Subject {
-        /**
-         * @param similar groups whose names are close to the requested one
-         */
-        record Unknown(List<GroupId> similar) implements Subject {
-            public Unknown() {
-                this(List.of());
-            }
-        }
-
-        record Ambiguous(List<GroupId> candidates) implements Subject {}
-
-        /**
-         * @param object namespace and name of the ProtectionGroup
-         * @param why what is wrong with its spec
-         */
-        record Invalid(GroupId object, String why) implements Subject {}
-
-        /**
-         * @param parts the same facts for a subset of its VMs
-         */
-        record Known(GroupId group, ObservedGroup observed, Parts parts) implements Subject {
-            public Known(GroupId group, ObservedGroup observed) {
-                this(group, observed, _ -> observed);
-            }
-        }
-    }
+    record Ambiguous(List<GroupId> candidates) implements Subject {}
 
     /**
-     * @param target the requested cluster; empty if the deployment has no such cluster
-     * @param allClustersListed all clusters have listed their objects, so a group without an object
-     *     does not exist
-     * @param clusters of the deployment, each with its diagnosis, once that is known
-     * @param taints DRBD's taints that keep VMs off the target's nodes, if they are to be removed
-     * @param queueReason why planned failovers are being queued; emergency failovers never are
-     * @param withNotRecovered names a finished failover that still holds the group's lock and is
-     *     about to release it
-     * @param lockYields the Failover with the group's lock has a hold, so it ends as soon as an
-     *     emergency failover is queued behind it
+     * @param object namespace and name of the ProtectionGroup
+     * @param why what is wrong with its spec
      */
-    public record Observed(
-            Instant now,
-            boolean allClustersListed,
-            Subject subject,
-            Optional<ClusterId> target,
-            Map<ClusterId, Optional<Diagnosis>> clusters,
-            Taints taints,
-            FailoverTimeouts limits,
-            Optional<String> queueReason,
-            Optional<String> lockReleasePending,
-            boolean lockYields) {
-
-        public Observed(
-                Instant now,
-                boolean allClustersListed,
-                Subject subject,
-                Optional<ClusterId> target,
-                Map<ClusterId, Optional<Diagnosis>> clusters,
-                Taints taints,
-                FailoverTimeouts limits) {
-            this(
-                    now,
-                    allClustersListed,
-                    subject,
-                    target,
-                    clusters,
-                    taints,
-                    limits,
-                    Optional.empty(),
-                    Optional.empty(),
-                    false);
-        }
-
-        /** The same, with the groups that removing the taints would affect. */
-        public Observed withTaintCheck(Optional<Check> result) {
-            return new Observed(
-                    now,
-                    allClustersListed,
-                    subject,
-                    target,
-                    clusters,
-                    taints.withCheck(result),
-                    limits,
-                    queueReason,
-                    lockReleasePending,
-                    lockYields);
-        }
-    }
-
-    public static FailoverState evaluate(
-            Pending pending, FailoverRequest request, Observed observed) {
-        Optional<Cause> refusal =
-                cancelled(request)
-                        .or(() -> restored(request))
-                        .or(() -> stale(pending, request, observed));
-        if (refusal.isPresent()) {
-            return new Failed(refusal.get());
-        }
-        if (observed.target().isEmpty()) {
-            return new Failed(
-                    new RequestCause.UnknownCluster(
-                            request.spec().targetCluster(),
-                            List.copyOf(observed.clusters().keySet())));
-        }
-        ClusterId target = observed.target().get();
-        String name = request.spec().protectionGroup();
-        Optional<String> namespace = Optional.ofNullable(request.spec().protectionGroupNamespace());
-        return switch (observed.subject()) {
-            case Subject.Unknown _ when !observed.allClustersListed() ->
-                    waitOrFail(
-                            pending, observed, new RequestCause.GroupNotFoundYet(name, namespace));
-            case Subject.Unknown(var similar) ->
-                    new Failed(new RequestCause.UnknownGroup(name, namespace, similar));
-            case Subject.Ambiguous(var candidates) ->
-                    new Failed(new RequestCause.AmbiguousGroup(name, candidates));
-            case Subject.Invalid(var object, var why) ->
-                    new Failed(new RequestCause.InvalidGroup(object, why));
-            case Subject.Known known -> evaluate(pending, request, observed, target, known);
-        };
-    }
+    record Invalid(GroupId object, String why) implements Subject {}
 
     /**
-     * The first step of a request that has already closed its group. Earlier releases wrote Close
-     * and that step at the same time, and may have been stopped in between. Nothing is validated
-     * again, and a cancel rolls back from there.
+     * @param parts the same facts for a subset of its VMs
      */
-    public static Optional<FailoverState> closedEarly(
-            FailoverRequest request, Observed observed, GroupId group, Ownership ownership) {
-        return ownership.isLockedBy(request.uid())
-                        && ownership.owner() instanceof Owner.Moving(var from, var to)
-                ? Optional.of(
-                        new Closing(
-                                accepted(request, observed, group, from, to),
-                                observed.now().plus(observed.limits().failover())))
-                : Optional.empty();
+    record Known(GroupId group, ObservedGroup observed, Parts parts) implements Subject {
+      public Known(GroupId group, ObservedGroup observed) {
+        this(group, observed, _ -> observed);
+      }
+    }
+  }
+
+  /**
+   * @param target the requested cluster; empty if the deployment has no such cluster
+   * @param allClustersListed all clusters have listed their objects, so a group without an object
+   *     does not exist
+   * @param clusters of the deployment, each with its diagnosis, once that is known
+   * @param taints DRBD's taints that keep VMs off the target's nodes, if they are to be removed
+   * @param queueReason why planned failovers are being queued; emergency failovers never are
+   * @param withNotRecovered names a finished failover that still holds the group's lock and is
+   *     about to release it
+   * @param lockYields the Failover with the group's lock has a hold, so it ends as soon as an
+   *     emergency failover is queued behind it
+   */
+  public record Observed(
+      Instant now,
+      boolean allClustersListed,
+      Subject subject,
+      Optional<ClusterId> target,
+      Map<ClusterId, Optional<Diagnosis>> clusters,
+      Taints taints,
+      FailoverTimeouts limits,
+      Optional<String> queueReason,
+      Optional<String> lockReleasePending,
+      boolean lockYields) {
+
+    public Observed(
+        Instant now,
+        boolean allClustersListed,
+        Subject subject,
+        Optional<ClusterId> target,
+        Map<ClusterId, Optional<Diagnosis>> clusters,
+        Taints taints,
+        FailoverTimeouts limits) {
+      this(
+          now,
+          allClustersListed,
+          subject,
+          target,
+          clusters,
+          taints,
+          limits,
+          Optional.empty(),
+          Optional.empty(),
+          false);
     }
 
-    private static FailoverState evaluate(
-            Pending pending,
-            FailoverRequest request,
-            Observed observed,
-            ClusterId target,
-            Subject.Known known) {
-        GroupId group = known.group();
-        ObservedGroup at = known.observed();
-        if (at.ownership().isEmpty()) {
-            return waitOrFail(
-                    pending, observed, new ReadinessCause.NoActiveSite(group, at.failure()));
-        }
-        Ownership ownership = at.ownership().get();
-        Optional<Cause> refusal = nameAlreadyRun(request, ownership);
-        if (refusal.isPresent()) {
-            return new Failed(refusal.get());
-        }
-        if (at.frozen().isPresent()) {
-            return waitOrFail(
-                    pending, observed, new ReadinessCause.Frozen(group, at.frozen().get()));
-        }
-        Optional<Cause> held =
-                ownership.lock().isPresent() && !ownership.isLockedBy(request.uid())
-                        ? Optional.of(lockHeld(group, ownership))
-                        : Optional.empty();
-        if (held.isPresent() && observed.lockReleasePending().isPresent()) {
-            return pending.queuedAt(observed.now());
-        }
-        if (held.isPresent()
-                && observed.lockYields()
-                && request.isEmergency()
-                && !request.isReprotect()) {
-            // Only an emergency failover that would be accepted may end the hold.
-            FailoverState unlocked = byOwner(pending, request, observed, target, known);
-            return unlocked instanceof FailoverState.Active
-                    ? pending.queuedAt(observed.now())
-                    : unlocked;
-        }
-        if (held.isPresent()) {
-            return request.isEmergency() && endsSoon(at, ownership)
-                    ? waitOrFail(pending, observed, held.get())
-                    : new Failed(held.get());
-        }
-        if (request.isReprotect()) {
-            return Reprotection.evaluate(
-                    pending, request, known, accepted(request, observed, group, target, target));
-        }
-        return byOwner(pending, request, observed, target, known);
+    /** The same, with the groups that removing the taints would affect. */
+    public Observed withTaintCheck(Optional<Check> result) {
+      return new Observed(
+          now,
+          allClustersListed,
+          subject,
+          target,
+          clusters,
+          taints.withCheck(result),
+          limits,
+          queueReason,
+          lockReleasePending,
+          lockYields);
     }
+  }
 
-    private static FailoverState byOwner(
-            Pending pending,
-            FailoverRequest request,
-            Observed observed,
-            ClusterId target,
-            Subject.Known known) {
-        GroupId group = known.group();
-        ObservedGroup at = known.observed();
-        return switch (at.ownership().orElseThrow().owner()) {
-            case Owner.Unclaimed() ->
-                    waitOrFail(
-                            pending,
-                            observed,
-                            new ReadinessCause.NoActiveSite(group, at.failure()));
-            case Owner.Moving(var from, _) when request.isEmergency() && !from.equals(target) ->
-                    move(pending, new Candidates(request, observed, known, from, target));
-            case Owner.Moving(var from, var to) when isLost(from, observed) ->
-                    new Failed(new ReadinessCause.BetweenSites(group, from, to));
-            // The group is rolled back automatically as soon as its source is reachable.
-            case Owner.Moving(var from, var to) ->
-                    waitOrFail(pending, observed, new ReadinessCause.BetweenSites(group, from, to));
-            case Owner.At(ClusterId source) when source.equals(target) ->
-                    RepeatedFailover.evaluate(pending, request, observed, known, target);
-            case Owner.At(ClusterId source) ->
-                    move(pending, new Candidates(request, observed, known, source, target));
-        };
+  public static FailoverState evaluate(
+      Pending pending, FailoverRequest request, Observed observed) {
+    Optional<Cause> refusal =
+        cancelled(request).or(() -> restored(request)).or(() -> stale(pending, request, observed));
+    if (refusal.isPresent()) {
+      return new Failed(refusal.get());
     }
-
-    private static FailoverState move(Pending pending, Candidates candidates) {
-        Observed observed = candidates.observed();
-        FailoverRequest request = candidates.request();
-        boolean queues =
-                observed.queueReason().isPresent() && !request.isEmergency() && !request.isDryRun();
-        boolean over =
-                isOver(pending, observed)
-                        || isLost(candidates.target(), observed)
-                        || (!request.isEmergency() && isLost(candidates.source(), observed));
-        return switch (candidates.toFailOver(over)) {
-            case PartialFailover.Blocked(var why) when over -> new Failed(why.refusal(), false);
-            case PartialFailover.Blocked(var why) -> waitOrRefuse(pending, observed, why);
-            case PartialFailover.Ready _ when queues -> pending.queuedAt(observed.now());
-            case PartialFailover.Ready(var left) ->
-                    withOverriddenNodes(
-                            begin(
-                                    pending,
-                                    request,
-                                    observed,
-                                    accepted(candidates).withNotRecovered(left)),
-                            candidates);
-        };
+    if (observed.target().isEmpty()) {
+      return new Failed(
+          new RequestCause.UnknownCluster(
+              request.spec().targetCluster(), List.copyOf(observed.clusters().keySet())));
     }
+    ClusterId target = observed.target().get();
+    String name = request.spec().protectionGroup();
+    Optional<String> namespace = Optional.ofNullable(request.spec().protectionGroupNamespace());
+    return switch (observed.subject()) {
+      case Subject.Unknown _ when !observed.allClustersListed() ->
+          waitOrFail(pending, observed, new RequestCause.GroupNotFoundYet(name, namespace));
+      case Subject.Unknown(var similar) ->
+          new Failed(new RequestCause.UnknownGroup(name, namespace, similar));
+      case Subject.Ambiguous(var candidates) ->
+          new Failed(new RequestCause.AmbiguousGroup(name, candidates));
+      case Subject.Invalid(var object, var why) ->
+          new Failed(new RequestCause.InvalidGroup(object, why));
+      case Subject.Known known -> evaluate(pending, request, observed, target, known);
+    };
+  }
 
-    static FailoverState waitOrRefuse(Pending pending, Observed observed, FailoverCheck why) {
-        return why instanceof FailoverCheck.NotYet
-                ? waitOrFail(pending, observed, why.refusal().cause())
-                : new Failed(why.refusal(), false);
+  /**
+   * The first step of a request that has already closed its group. Earlier releases wrote Close and
+   * that step at the same time, and may have been stopped in between. Nothing is validated again,
+   * and a cancel rolls back from there.
+   */
+  public static Optional<FailoverState> closedEarly(
+      FailoverRequest request, Observed observed, GroupId group, Ownership ownership) {
+    return ownership.isLockedBy(request.uid())
+            && ownership.owner() instanceof Owner.Moving(var from, var to)
+        ? Optional.of(
+            new Closing(
+                accepted(request, observed, group, from, to),
+                observed.now().plus(observed.limits().failover())))
+        : Optional.empty();
+  }
+
+  private static FailoverState evaluate(
+      Pending pending,
+      FailoverRequest request,
+      Observed observed,
+      ClusterId target,
+      Subject.Known known) {
+    GroupId group = known.group();
+    ObservedGroup at = known.observed();
+    if (at.ownership().isEmpty()) {
+      return waitOrFail(pending, observed, new ReadinessCause.NoActiveSite(group, at.failure()));
     }
-
-    private static Optional<Cause> cancelled(FailoverRequest request) {
-        return request.isCancelled()
-                ? Optional.of(new RequestCause.CancelledBeforeStart())
-                : Optional.empty();
+    Ownership ownership = at.ownership().get();
+    Optional<Cause> refusal = nameAlreadyRun(request, ownership);
+    if (refusal.isPresent()) {
+      return new Failed(refusal.get());
     }
-
-    /** A restored object has neither its status nor its entry in the group's history. */
-    private static Optional<Cause> restored(FailoverRequest request) {
-        return request.restored() ? Optional.of(new RequestCause.Restored()) : Optional.empty();
+    if (at.frozen().isPresent()) {
+      return waitOrFail(pending, observed, new ReadinessCause.Frozen(group, at.frozen().get()));
     }
-
-    private static Optional<Cause> stale(
-            Pending pending, FailoverRequest request, Observed observed) {
-        if (pending.queued()) {
-            return pending.wasAbandonedAt(observed.now())
-                    ? Optional.of(new RequestCause.Abandoned(pending.deadline()))
-                    : Optional.empty();
-        }
-        return request.requestedAt().plus(observed.limits().failover()).isBefore(observed.now())
-                ? Optional.of(
-                        new RequestCause.Expired(
-                                request.requestedAt(), observed.limits().failover()))
-                : Optional.empty();
+    Optional<Cause> held =
+        ownership.lock().isPresent() && !ownership.isLockedBy(request.uid())
+            ? Optional.of(lockHeld(group, ownership))
+            : Optional.empty();
+    if (held.isPresent() && observed.lockReleasePending().isPresent()) {
+      return pending.queuedAt(observed.now());
     }
-
-    private static Optional<Cause> nameAlreadyRun(FailoverRequest request, Ownership ownership) {
-        return ownership.history().stream()
-                .filter(p -> p.origin().equals(request.origin()))
-                .filter(p -> p.name().equals(request.originName()))
-                .filter(p -> !p.uid().equals(request.uid()))
-                .findAny()
-                .map(p -> new RequestCause.NameAlreadyRun(p.name(), Optional.of(p.uid())));
+    if (held.isPresent()
+        && observed.lockYields()
+        && request.isEmergency()
+        && !request.isReprotect()) {
+      // Only an emergency failover that would be accepted may end the hold.
+      FailoverState unlocked = byOwner(pending, request, observed, target, known);
+      return unlocked instanceof FailoverState.Active ? pending.queuedAt(observed.now()) : unlocked;
     }
-
-    /** For a group that is locked. */
-    static Cause lockHeld(GroupId group, Ownership ownership) {
-        return new RequestCause.LockHeld(
-                group, ownership.lock().orElseThrow(), ownership.locking());
+    if (held.isPresent()) {
+      return request.isEmergency() && endsSoon(at, ownership)
+          ? waitOrFail(pending, observed, held.get())
+          : new Failed(held.get());
     }
-
-    /**
-     * Whether the operation that holds the lock will end within seconds, because its site is
-     * unreachable.
-     */
-    private static boolean endsSoon(ObservedGroup at, Ownership ownership) {
-        return ownership
-                .owner()
-                .home()
-                .filter(home -> !Readiness.isReachable(at, home))
-                .isPresent();
+    if (request.isReprotect()) {
+      return Reprotection.evaluate(
+          pending, request, known, accepted(request, observed, group, target, target));
     }
+    return byOwner(pending, request, observed, target, known);
+  }
 
-    static FailoverState waitOrFail(Pending pending, Observed observed, Cause atTheDeadline) {
-        return isOver(pending, observed) ? new Failed(atTheDeadline) : pending;
+  private static FailoverState byOwner(
+      Pending pending,
+      FailoverRequest request,
+      Observed observed,
+      ClusterId target,
+      Subject.Known known) {
+    GroupId group = known.group();
+    ObservedGroup at = known.observed();
+    return switch (at.ownership().orElseThrow().owner()) {
+      case Owner.Unclaimed() ->
+          waitOrFail(pending, observed, new ReadinessCause.NoActiveSite(group, at.failure()));
+      case Owner.Moving(var from, _) when request.isEmergency() && !from.equals(target) ->
+          move(pending, new Candidates(request, observed, known, from, target));
+      case Owner.Moving(var from, var to) when isLost(from, observed) ->
+          new Failed(new ReadinessCause.BetweenSites(group, from, to));
+      // The group is rolled back automatically as soon as its source is reachable.
+      case Owner.Moving(var from, var to) ->
+          waitOrFail(pending, observed, new ReadinessCause.BetweenSites(group, from, to));
+      case Owner.At(ClusterId source) when source.equals(target) ->
+          RepeatedFailover.evaluate(pending, request, observed, known, target);
+      case Owner.At(ClusterId source) ->
+          move(pending, new Candidates(request, observed, known, source, target));
+    };
+  }
+
+  private static FailoverState move(Pending pending, Candidates candidates) {
+    Observed observed = candidates.observed();
+    FailoverRequest request = candidates.request();
+    boolean queues =
+        observed.queueReason().isPresent() && !request.isEmergency() && !request.isDryRun();
+    boolean over =
+        isOver(pending, observed)
+            || isLost(candidates.target(), observed)
+            || (!request.isEmergency() && isLost(candidates.source(), observed));
+    return switch (candidates.toFailOver(over)) {
+      case PartialFailover.Blocked(var why) when over -> new Failed(why.refusal(), false);
+      case PartialFailover.Blocked(var why) -> waitOrRefuse(pending, observed, why);
+      case PartialFailover.Ready _ when queues -> pending.queuedAt(observed.now());
+      case PartialFailover.Ready(var left) ->
+          withOverriddenNodes(
+              begin(pending, request, observed, accepted(candidates).withNotRecovered(left)),
+              candidates);
+    };
+  }
+
+  static FailoverState waitOrRefuse(Pending pending, Observed observed, FailoverCheck why) {
+    return why instanceof FailoverCheck.NotYet
+        ? waitOrFail(pending, observed, why.refusal().cause())
+        : new Failed(why.refusal(), false);
+  }
+
+  private static Optional<Cause> cancelled(FailoverRequest request) {
+    return request.isCancelled()
+        ? Optional.of(new RequestCause.CancelledBeforeStart())
+        : Optional.empty();
+  }
+
+  /** A restored object has neither its status nor its entry in the group's history. */
+  private static Optional<Cause> restored(FailoverRequest request) {
+    return request.restored() ? Optional.of(new RequestCause.Restored()) : Optional.empty();
+  }
+
+  private static Optional<Cause> stale(
+      Pending pending, FailoverRequest request, Observed observed) {
+    if (pending.queued()) {
+      return pending.wasAbandonedAt(observed.now())
+          ? Optional.of(new RequestCause.Abandoned(pending.deadline()))
+          : Optional.empty();
     }
+    return request.requestedAt().plus(observed.limits().failover()).isBefore(observed.now())
+        ? Optional.of(new RequestCause.Expired(request.requestedAt(), observed.limits().failover()))
+        : Optional.empty();
+  }
 
-    /** Whether a site is confirmed to be down, so that no request has to wait for it. */
-    static boolean isLost(ClusterId site, Observed observed) {
-        return observed.clusters()
-                .getOrDefault(site, Optional.empty())
-                .filter(Diagnosis::isLost)
-                .isPresent();
-    }
+  private static Optional<Cause> nameAlreadyRun(FailoverRequest request, Ownership ownership) {
+    return ownership.history().stream()
+        .filter(p -> p.origin().equals(request.origin()))
+        .filter(p -> p.name().equals(request.originName()))
+        .filter(p -> !p.uid().equals(request.uid()))
+        .findAny()
+        .map(p -> new RequestCause.NameAlreadyRun(p.name(), Optional.of(p.uid())));
+  }
 
-    static boolean isOver(Pending pending, Observed observed) {
-        return observed.now().isAfter(pending.deadline());
-    }
+  /** For a group that is locked. */
+  static Cause lockHeld(GroupId group, Ownership ownership) {
+    return new RequestCause.LockHeld(group, ownership.lock().orElseThrow(), ownership.locking());
+  }
 
-    private Preflight() {}
+  /**
+   * Whether the operation that holds the lock will end within seconds, because its site is
+   * unreachable.
+   */
+  private static boolean endsSoon(ObservedGroup at, Ownership ownership) {
+    return ownership.owner().home().filter(home -> !Readiness.isReachable(at, home)).isPresent();
+  }
+
+  static FailoverState waitOrFail(Pending pending, Observed observed, Cause atTheDeadline) {
+    return isOver(pending, observed) ? new Failed(atTheDeadline) : pending;
+  }
+
+  /** Whether a site is confirmed to be down, so that no request has to wait for it. */
+  static boolean isLost(ClusterId site, Observed observed) {
+    return observed
+        .clusters()
+        .getOrDefault(site, Optional.empty())
+        .filter(Diagnosis::isLost)
+        .isPresent();
+  }
+
+  static boolean isOver(Pending pending, Observed observed) {
+    return observed.now().isAfter(pending.deadline());
+  }
+
+  private Preflight() {}
 }

@@ -26,71 +26,69 @@ import java.util.Set;
  */
 final class RepeatedFailover {
 
-    /** The earlier failover has already waited the full time for these VMs. */
-    private static final Duration WAIT_FOR_OTHERS = Duration.ofSeconds(5);
+  /** The earlier failover has already waited the full time for these VMs. */
+  private static final Duration WAIT_FOR_OTHERS = Duration.ofSeconds(5);
 
-    static FailoverState evaluate(
-            Pending pending,
-            FailoverRequest request,
-            Observed observed,
-            Subject.Known known,
-            ClusterId target) {
-        ObservedGroup at = known.observed();
-        if (isLost(target, observed)) {
-            Optional<ClusterId> other =
-                    observed.clusters().keySet().stream()
-                            .filter(site -> !site.equals(target))
-                            .findFirst();
-            return new Failed(new ReadinessCause.ActiveSiteDown(known.group(), target, other));
-        }
-        if (!Readiness.isReachable(at, target)) {
-            return waitOrFail(
-                    pending, observed, Readiness.targetUnavailable(target, observed.clusters()));
-        }
-        Candidates here = new Candidates(request, observed, known, target, target);
-        Set<String> behind = here.members();
-        behind.retainAll(at.ownership().orElseThrow().notRecoveredAt(target));
-        Set<String> others = here.members();
-        others.removeAll(behind);
-        List<NotRecovered> unfit = here.unableToStart(others);
-        Optional<Candidates> followers =
-                at.sides().keySet().stream()
-                        .filter(site -> !site.equals(target) && !behind.isEmpty())
-                        .findFirst()
-                        .map(from -> new Candidates(request, observed, known, from, target));
-        Optional<PartialFailover.Result> result =
-                followers.map(f -> recall(f, behind, isOver(pending, observed)));
-        if (result.isPresent() && result.get() instanceof PartialFailover.Ready(var left)) {
-            behind.removeAll(NotRecovered.names(left));
-            return begin(
-                    pending,
-                    request,
-                    observed,
-                    accepted(followers.get())
-                            .withNotRecovered(left)
-                            .withMoreNotRecovered(unfit)
-                            .recalling(behind));
-        }
-        List<NotRecovered> out = new ArrayList<>(unfit);
-        if (result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)) {
-            behind.forEach(vm -> out.add(new NotRecovered(vm, why.refusal().message())));
-        }
-        Side side = at.sides().get(target);
-        if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
-            return result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)
-                    ? waitOrRefuse(pending, observed, why)
-                    : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
-        }
-        return begin(pending, request, observed, accepted(here).withNotRecovered(out));
+  static FailoverState evaluate(
+      Pending pending,
+      FailoverRequest request,
+      Observed observed,
+      Subject.Known known,
+      ClusterId target) {
+    ObservedGroup at = known.observed();
+    if (isLost(target, observed)) {
+      Optional<ClusterId> other =
+          observed.clusters().keySet().stream().filter(site -> !site.equals(target)).findFirst();
+      return new Failed(new ReadinessCause.ActiveSiteDown(known.group(), target, other));
     }
-
-    private static PartialFailover.Result recall(Candidates from, Set<String> vms, boolean over) {
-        boolean waited =
-                from.observed().now().isAfter(from.request().requestedAt().plus(WAIT_FOR_OTHERS));
-        return (over || waited) && from.toRecall(vms, true) instanceof PartialFailover.Ready ready
-                ? ready
-                : from.toRecall(vms, over);
+    if (!Readiness.isReachable(at, target)) {
+      return waitOrFail(
+          pending, observed, Readiness.targetUnavailable(target, observed.clusters()));
     }
+    Candidates here = new Candidates(request, observed, known, target, target);
+    Set<String> behind = here.members();
+    behind.retainAll(at.ownership().orElseThrow().notRecoveredAt(target));
+    Set<String> others = here.members();
+    others.removeAll(behind);
+    List<NotRecovered> unfit = here.unableToStart(others);
+    Optional<Candidates> followers =
+        at.sides().keySet().stream()
+            .filter(site -> !site.equals(target) && !behind.isEmpty())
+            .findFirst()
+            .map(from -> new Candidates(request, observed, known, from, target));
+    Optional<PartialFailover.Result> result =
+        followers.map(f -> recall(f, behind, isOver(pending, observed)));
+    if (result.isPresent() && result.get() instanceof PartialFailover.Ready(var left)) {
+      behind.removeAll(NotRecovered.names(left));
+      return begin(
+          pending,
+          request,
+          observed,
+          accepted(followers.get())
+              .withNotRecovered(left)
+              .withMoreNotRecovered(unfit)
+              .recalling(behind));
+    }
+    List<NotRecovered> out = new ArrayList<>(unfit);
+    if (result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)) {
+      behind.forEach(vm -> out.add(new NotRecovered(vm, why.refusal().message())));
+    }
+    Side side = at.sides().get(target);
+    if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
+      return result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)
+          ? waitOrRefuse(pending, observed, why)
+          : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
+    }
+    return begin(pending, request, observed, accepted(here).withNotRecovered(out));
+  }
 
-    private RepeatedFailover() {}
+  private static PartialFailover.Result recall(Candidates from, Set<String> vms, boolean over) {
+    boolean waited =
+        from.observed().now().isAfter(from.request().requestedAt().plus(WAIT_FOR_OTHERS));
+    return (over || waited) && from.toRecall(vms, true) instanceof PartialFailover.Ready ready
+        ? ready
+        : from.toRecall(vms, over);
+  }
+
+  private RepeatedFailover() {}
 }

@@ -16,103 +16,99 @@ import java.util.Optional;
 /** Rolls back a failover before the transfer: the source regains ownership and restarts its VMs. */
 final class Rollback {
 
-    private final AcceptedFailover accepted;
-    private final Observation observed;
-    private final String deployment;
-    private final AfterTransfer afterTransfer;
+  private final AcceptedFailover accepted;
+  private final Observation observed;
+  private final String deployment;
+  private final AfterTransfer afterTransfer;
 
-    Rollback(
-            AcceptedFailover accepted,
-            Observation observed,
-            String deployment,
-            AfterTransfer afterTransfer) {
-        this.accepted = accepted;
-        this.observed = observed;
-        this.deployment = deployment;
-        this.afterTransfer = afterTransfer;
-    }
+  Rollback(
+      AcceptedFailover accepted,
+      Observation observed,
+      String deployment,
+      AfterTransfer afterTransfer) {
+    this.accepted = accepted;
+    this.observed = observed;
+    this.deployment = deployment;
+    this.afterTransfer = afterTransfer;
+  }
 
-    /**
-     * Starts the rollback. If the failover only covered VMs that an earlier one did not recover,
-     * they stay stopped at both sites instead.
-     */
-    Decision begin(Cause cause) {
-        if (accepted.isRecall()) {
-            return Decision.of(
-                    new Failed(new FailureCause.StillNotRecovered(cause, accepted.recalled())));
-        }
-        return Decision.of(new RollingBack(accepted, new Refusal(cause), deadline()));
+  /**
+   * Starts the rollback. If the failover only covered VMs that an earlier one did not recover, they
+   * stay stopped at both sites instead.
+   */
+  Decision begin(Cause cause) {
+    if (accepted.isRecall()) {
+      return Decision.of(
+          new Failed(new FailureCause.StillNotRecovered(cause, accepted.recalled())));
     }
+    return Decision.of(new RollingBack(accepted, new Refusal(cause), deadline()));
+  }
 
-    /**
-     * The deadline is short after an emergency failover, because the user may have to start another
-     * one before VMs can run anywhere.
-     */
-    Instant deadline() {
-        Instant usual = observed.stepEnds(observed.source(), accepted.limits());
-        return accepted.isEmergency()
-                ? FailoverTimeouts.earlier(usual, observed.now().plus(accepted.limits().data()))
-                : usual;
-    }
+  /**
+   * The deadline is short after an emergency failover, because the user may have to start another
+   * one before VMs can run anywhere.
+   */
+  Instant deadline() {
+    Instant usual = observed.stepEnds(observed.source(), accepted.limits());
+    return accepted.isEmergency()
+        ? FailoverTimeouts.earlier(usual, observed.now().plus(accepted.limits().data()))
+        : usual;
+  }
 
-    Decision next(RollingBack s, ObservedOwnership current) {
-        Owner holder = current.ownership().owner();
-        boolean over =
-                observed.isPast(s.deadline())
-                        || observed.source().lost()
-                        || observed.source()
-                                .waitsOnlyFor(
-                                        observed.lostHosts(accepted.source(), accepted.target()));
-        if (holder.isAt(accepted.target())) {
-            // Ownership was transferred before the rollback began, and that cannot be undone.
-            return Decision.of(afterTransfer.starting(Optional.empty()));
-        }
-        if (holder instanceof Owner.Moving && observed.source().reachable()) {
-            return Decision.of(
-                    s, new WriteOwnership(current, current.ownership().grant(accepted.source())));
-        }
-        if (holder instanceof Owner.Moving) {
-            return over
-                    ? Decision.of(
-                            new Failed(
-                                    new FailureCause.NotRolledBack(
-                                            s.why().cause(),
-                                            accepted.group(),
-                                            accepted.source(),
-                                            accepted.target(),
-                                            deployment)))
-                    : Decision.of(s);
-        }
-        if (current.ownership().hasPendingState(DesiredPower.STOPPED)) {
-            return rolledBack(s, Optional.empty());
-        }
-        if (observed.source().allRunning()) {
-            // Until its token is renewed, a delayed write of this failover can still stop a VM.
-            return observed.source().hasTokenBefore(current.ownership().epoch())
-                            && !observed.isPast(s.deadline())
-                    ? Decision.of(s)
-                    : rolledBack(s, Optional.of(observed.source().notUp(accepted.group())));
-        }
-        if (observed.source().beginsNextBootStep(s.waiting())) {
-            return Decision.of(
-                    new RollingBack(
-                            accepted,
-                            s.why(),
-                            Optional.of(observed.source().waiting()),
-                            deadline()));
-        }
-        if (over) {
-            return rolledBack(s, Optional.of(observed.source().notUp(accepted.group())));
-        }
-        return observed.desiredStateWritten()
-                ? Decision.of(s)
-                : Decision.of(s, new SetDesiredState(accepted.source(), true));
+  Decision next(RollingBack s, ObservedOwnership current) {
+    Owner holder = current.ownership().owner();
+    boolean over =
+        observed.isPast(s.deadline())
+            || observed.source().lost()
+            || observed
+                .source()
+                .waitsOnlyFor(observed.lostHosts(accepted.source(), accepted.target()));
+    if (holder.isAt(accepted.target())) {
+      // Ownership was transferred before the rollback began, and that cannot be undone.
+      return Decision.of(afterTransfer.starting(Optional.empty()));
     }
+    if (holder instanceof Owner.Moving && observed.source().reachable()) {
+      return Decision.of(
+          s, new WriteOwnership(current, current.ownership().grant(accepted.source())));
+    }
+    if (holder instanceof Owner.Moving) {
+      return over
+          ? Decision.of(
+              new Failed(
+                  new FailureCause.NotRolledBack(
+                      s.why().cause(),
+                      accepted.group(),
+                      accepted.source(),
+                      accepted.target(),
+                      deployment)))
+          : Decision.of(s);
+    }
+    if (current.ownership().hasPendingState(DesiredPower.STOPPED)) {
+      return rolledBack(s, Optional.empty());
+    }
+    if (observed.source().allRunning()) {
+      // Until its token is renewed, a delayed write of this failover can still stop a VM.
+      return observed.source().hasTokenBefore(current.ownership().epoch())
+              && !observed.isPast(s.deadline())
+          ? Decision.of(s)
+          : rolledBack(s, Optional.of(observed.source().notUp(accepted.group())));
+    }
+    if (observed.source().beginsNextBootStep(s.waiting())) {
+      return Decision.of(
+          new RollingBack(accepted, s.why(), Optional.of(observed.source().waiting()), deadline()));
+    }
+    if (over) {
+      return rolledBack(s, Optional.of(observed.source().notUp(accepted.group())));
+    }
+    return observed.desiredStateWritten()
+        ? Decision.of(s)
+        : Decision.of(s, new SetDesiredState(accepted.source(), true));
+  }
 
-    private Decision rolledBack(RollingBack s, Optional<PendingVms> notRunning) {
-        Cause cause =
-                new FailureCause.RolledBack(
-                        s.why().cause(), accepted.group(), accepted.source(), notRunning);
-        return Decision.of(new Failed(new Refusal(cause), true));
-    }
+  private Decision rolledBack(RollingBack s, Optional<PendingVms> notRunning) {
+    Cause cause =
+        new FailureCause.RolledBack(
+            s.why().cause(), accepted.group(), accepted.source(), notRunning);
+    return Decision.of(new Failed(new Refusal(cause), true));
+  }
 }

@@ -10,22 +10,19 @@ import java.util.stream.Stream;
  */
 public final class Sentences {
 
-    public static String joined(String... texts) {
-        return joined(List.of(texts));
-    }
+  public static String joined(String... texts) {
+    return joined(List.of(texts));
+  }
 
-    /** Joins all first lines into one, and appends each distinct further line. */
-    public static String joined(List<String> texts) {
-        List<String> filled = texts.stream().filter(text -> !text.isEmpty()).toList();
-        String first =
-                filled.stream()
-                        .map(text -> text.split("\n", 2)[0])
-                        .collect(Collectors.joining("; "));
-        return Stream.concat(
-                        Stream.of(first),
-                        filled.stream().flatMap(text -> text.lines().skip(1)).distinct())
-                .collect(Collectors.joining("\n"));
-    }
+  /** Joins all first lines into one, and appends each distinct further line. */
+  public static String joined(List<String> texts) {
+    List<String> filled = texts.stream().filter(text -> !text.isEmpty()).toList();
+    String first =
+        filled.stream().map(text -> text.split("\n", 2)[0]).collect(Collectors.joining("; "));
+    return Stream.concat(
+            Stream.of(first), filled.stream().flatMap(text -> text.lines().skip(1)).distinct())
+        .collect(Collectors.joining("\n"));
+  }
 
-    private Sentences() {}
+  private Sentences() {}
 }

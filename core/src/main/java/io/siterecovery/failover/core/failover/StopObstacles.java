@@ -24,57 +24,56 @@ import java.util.TreeMap;
  * @param hostsConfirmedLost the nodes have been unreachable for too long to wait for them
  */
 public record StopObstacles(
-        Map<String, Set<String>> hosts,
-        List<String> attachments,
-        List<String> locked,
-        List<DrbdCommand> primaries,
-        boolean hostsConfirmedLost) {
+    Map<String, Set<String>> hosts,
+    List<String> attachments,
+    List<String> locked,
+    List<DrbdCommand> primaries,
+    boolean hostsConfirmedLost) {
 
-    public static final StopObstacles NOTHING =
-            new StopObstacles(Map.of(), List.of(), List.of(), List.of(), false);
+  public static final StopObstacles NOTHING =
+      new StopObstacles(Map.of(), List.of(), List.of(), List.of(), false);
 
-    public StopObstacles {
-        hosts = new TreeMap<>(hosts);
-        attachments = List.copyOf(attachments);
-        locked = List.copyOf(locked);
-        primaries = List.copyOf(primaries);
-    }
+  public StopObstacles {
+    hosts = new TreeMap<>(hosts);
+    attachments = List.copyOf(attachments);
+    locked = List.copyOf(locked);
+    primaries = List.copyOf(primaries);
+  }
 
-    /** The same without these nodes, which are confirmed to be off. */
-    StopObstacles without(Set<String> off) {
-        Map<String, Set<String>> others = new TreeMap<>(hosts);
-        others.keySet().removeAll(off);
-        return new StopObstacles(others, attachments, locked, primaries, hostsConfirmedLost);
-    }
+  /** The same without these nodes, which are confirmed to be off. */
+  StopObstacles without(Set<String> off) {
+    Map<String, Set<String>> others = new TreeMap<>(hosts);
+    others.keySet().removeAll(off);
+    return new StopObstacles(others, attachments, locked, primaries, hostsConfirmedLost);
+  }
 
-    /** These operations finish automatically, so the failover waits for them. */
-    Optional<Refusal> locked(GroupId group, ClusterId source) {
-        return locked.isEmpty()
-                ? Optional.empty()
-                : refusal(new ReadinessCause.SnapshotRunning(group, source, locked));
-    }
+  /** These operations finish automatically, so the failover waits for them. */
+  Optional<Refusal> locked(GroupId group, ClusterId source) {
+    return locked.isEmpty()
+        ? Optional.empty()
+        : refusal(new ReadinessCause.SnapshotRunning(group, source, locked));
+  }
 
-    /** {@code force: true} overrides this refusal: a user has confirmed that the nodes are off. */
-    Optional<Refusal> onLostHosts(GroupId group, ClusterId source, ClusterId target) {
-        return hosts.isEmpty()
-                ? Optional.empty()
-                : refusal(new ReadinessCause.NodesLost(group, source, target, hosts));
-    }
+  /** {@code force: true} overrides this refusal: a user has confirmed that the nodes are off. */
+  Optional<Refusal> onLostHosts(GroupId group, ClusterId source, ClusterId target) {
+    return hosts.isEmpty()
+        ? Optional.empty()
+        : refusal(new ReadinessCause.NodesLost(group, source, target, hosts));
+  }
 
-    Optional<Refusal> leftoverPrimaries(GroupId group) {
-        return primaries.isEmpty()
-                ? Optional.empty()
-                : refusal(
-                        new ReadinessCause.LeftoverPrimary(group, DrbdCommands.manual(primaries)));
-    }
+  Optional<Refusal> leftoverPrimaries(GroupId group) {
+    return primaries.isEmpty()
+        ? Optional.empty()
+        : refusal(new ReadinessCause.LeftoverPrimary(group, DrbdCommands.manual(primaries)));
+  }
 
-    Optional<Refusal> attached(GroupId group, ClusterId source) {
-        return attachments.isEmpty()
-                ? Optional.empty()
-                : refusal(new ReadinessCause.VolumeAttached(group, source, attachments));
-    }
+  Optional<Refusal> attached(GroupId group, ClusterId source) {
+    return attachments.isEmpty()
+        ? Optional.empty()
+        : refusal(new ReadinessCause.VolumeAttached(group, source, attachments));
+  }
 
-    private static Optional<Refusal> refusal(Cause cause) {
-        return Optional.of(new Refusal(cause));
-    }
+  private static Optional<Refusal> refusal(Cause cause) {
+    return Optional.of(new Refusal(cause));
+  }
 }

@@ -30,125 +30,116 @@ import org.jspecify.annotations.Nullable;
 /** Reports the progress of each VM as it stops at the source or starts at the active site. */
 public final class VmProgress {
 
-    /** The site where VMs are stopped or started, and the power state that they are to reach. */
-    private record Goal(ClusterId cluster, Power end) {}
+  /** The site where VMs are stopped or started, and the power state that they are to reach. */
+  private record Goal(ClusterId cluster, Power end) {}
 
-    /**
-     * @param was the state to which {@code observed} belongs, which began at {@code since}
-     * @param next the state that is about to be stored; the same while the step lasts
-     * @param before the stored progress: a VM that had reached its power state keeps its time
-     * @return empty if no VM has been asked to stop or start yet
-     */
-    public static List<MemberProgress> of(
-            Active was,
-            Instant since,
-            FailoverState next,
-            Observation observed,
-            @Nullable List<MemberProgress> before) {
-        Optional<Goal> old = goal(was);
-        Optional<Goal> goal = goal(next).or(() -> old);
-        if (goal.isEmpty()) {
-            return List.of();
-        }
-        Instant requestedAt = goal.equals(old) ? since : observed.now();
-        double seconds = Duration.between(requestedAt, observed.now()).toMillis() / 1000.0;
-        Observation scope = StepScope.of(next instanceof Active active ? active : was, observed);
-        Side side =
-                goal.get().cluster().equals(was.accepted().target())
-                        ? scope.target()
-                        : scope.source();
-        List<NotRecovered> left = next instanceof RollingBack ? List.of() : leftBehind(was, next);
-        Indexed<MemberProgress> stored =
-                Indexed.by(MemberProgress::name, before == null ? List.of() : before);
-        return Stream.concat(
-                        side.vms().stream()
-                                .map(
-                                        vm ->
-                                                of(
-                                                        vm,
-                                                        side.reachable(),
-                                                        goal.get(),
-                                                        seconds,
-                                                        stored.with(vm.name()))),
-                        left.stream().map(l -> leftBehind(l, was.accepted().target())))
-                .toList();
+  /**
+   * @param was the state to which {@code observed} belongs, which began at {@code since}
+   * @param next the state that is about to be stored; the same while the step lasts
+   * @param before the stored progress: a VM that had reached its power state keeps its time
+   * @return empty if no VM has been asked to stop or start yet
+   */
+  public static List<MemberProgress> of(
+      Active was,
+      Instant since,
+      FailoverState next,
+      Observation observed,
+      @Nullable List<MemberProgress> before) {
+    Optional<Goal> old = goal(was);
+    Optional<Goal> goal = goal(next).or(() -> old);
+    if (goal.isEmpty()) {
+      return List.of();
     }
+    Instant requestedAt = goal.equals(old) ? since : observed.now();
+    double seconds = Duration.between(requestedAt, observed.now()).toMillis() / 1000.0;
+    Observation scope = StepScope.of(next instanceof Active active ? active : was, observed);
+    Side side =
+        goal.get().cluster().equals(was.accepted().target()) ? scope.target() : scope.source();
+    List<NotRecovered> left = next instanceof RollingBack ? List.of() : leftBehind(was, next);
+    Indexed<MemberProgress> stored =
+        Indexed.by(MemberProgress::name, before == null ? List.of() : before);
+    return Stream.concat(
+            side.vms().stream()
+                .map(vm -> of(vm, side.reachable(), goal.get(), seconds, stored.with(vm.name()))),
+            left.stream().map(l -> leftBehind(l, was.accepted().target())))
+        .toList();
+  }
 
-    private static List<NotRecovered> leftBehind(Active was, FailoverState next) {
-        return switch (next) {
-            case Active active -> active.accepted().notRecovered();
-            case Completed(var accepted) -> accepted.notRecovered();
-            case Pending _, DryRunPassed _, Failed _ -> was.accepted().notRecovered();
-        };
+  private static List<NotRecovered> leftBehind(Active was, FailoverState next) {
+    return switch (next) {
+      case Active active -> active.accepted().notRecovered();
+      case Completed(var accepted) -> accepted.notRecovered();
+      case Pending _, DryRunPassed _, Failed _ -> was.accepted().notRecovered();
+    };
+  }
+
+  /** The VMs that the plan does not recover. */
+  public static List<MemberProgress> leftBehind(AcceptedFailover accepted) {
+    return accepted.notRecovered().stream().map(l -> leftBehind(l, accepted.target())).toList();
+  }
+
+  private static MemberProgress leftBehind(NotRecovered left, ClusterId target) {
+    return FailoverStatusMemberProgressBuilder.builder()
+        .name(left.vm())
+        .cluster(target.name())
+        .state("LeftBehind")
+        .reason(left.why())
+        .build();
+  }
+
+  private static MemberProgress of(
+      Vm vm, boolean reachable, Goal goal, double seconds, List<MemberProgress> before) {
+    String cluster = goal.cluster().name();
+    if (!reachable) {
+      return FailoverStatusMemberProgressBuilder.builder()
+          .name(vm.name())
+          .cluster(cluster)
+          .state("Unknown")
+          .build();
     }
-
-    /** The VMs that the plan does not recover. */
-    public static List<MemberProgress> leftBehind(AcceptedFailover accepted) {
-        return accepted.notRecovered().stream().map(l -> leftBehind(l, accepted.target())).toList();
+    String state = state(vm, goal.end());
+    if (vm.power() != goal.end()) {
+      return FailoverStatusMemberProgressBuilder.builder()
+          .name(vm.name())
+          .cluster(cluster)
+          .state(state)
+          .build();
     }
-
-    private static MemberProgress leftBehind(NotRecovered left, ClusterId target) {
-        return FailoverStatusMemberProgressBuilder.builder()
-                .name(left.vm())
-                .cluster(target.name())
-                .state("LeftBehind")
-                .reason(left.why())
-                .build();
-    }
-
-    private static MemberProgress of(
-            Vm vm, boolean reachable, Goal goal, double seconds, List<MemberProgress> before) {
-        String cluster = goal.cluster().name();
-        if (!reachable) {
-            return FailoverStatusMemberProgressBuilder.builder()
-                    .name(vm.name())
-                    .cluster(cluster)
-                    .state("Unknown")
-                    .build();
-        }
-        String state = state(vm, goal.end());
-        if (vm.power() != goal.end()) {
-            return FailoverStatusMemberProgressBuilder.builder()
+    return before.stream()
+        .filter(m -> m.cluster().equals(cluster))
+        .filter(m -> m.state().equals(state) && m.seconds() != null)
+        .findFirst()
+        .orElseGet(
+            () ->
+                FailoverStatusMemberProgressBuilder.builder()
                     .name(vm.name())
                     .cluster(cluster)
                     .state(state)
-                    .build();
-        }
-        return before.stream()
-                .filter(m -> m.cluster().equals(cluster))
-                .filter(m -> m.state().equals(state) && m.seconds() != null)
-                .findFirst()
-                .orElseGet(
-                        () ->
-                                FailoverStatusMemberProgressBuilder.builder()
-                                        .name(vm.name())
-                                        .cluster(cluster)
-                                        .state(state)
-                                        .seconds(seconds)
-                                        .build());
-    }
+                    .seconds(seconds)
+                    .build());
+  }
 
-    private static String state(Vm vm, Power end) {
-        return switch (vm.power()) {
-            case UP -> "Running";
-            case DOWN -> end == Power.DOWN || vm.waitsFor().isEmpty() ? "Stopped" : "Waiting";
-            case BETWEEN -> end == Power.DOWN ? "Stopping" : "Starting";
-        };
-    }
+  private static String state(Vm vm, Power end) {
+    return switch (vm.power()) {
+      case UP -> "Running";
+      case DOWN -> end == Power.DOWN || vm.waitsFor().isEmpty() ? "Stopped" : "Waiting";
+      case BETWEEN -> end == Power.DOWN ? "Stopping" : "Starting";
+    };
+  }
 
-    private static Optional<Goal> goal(FailoverState state) {
-        return switch (state) {
-            case StoppingVms s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
-            case Proving s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
-            case AwaitingOperator s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
-            case Granting s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
-            case RemovingTaints s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
-            case StartingVms s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
-            case Completed s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
-            case RollingBack s -> Optional.of(new Goal(s.accepted().source(), Power.UP));
-            case Pending _, Closing _, DryRunPassed _, Failed _ -> Optional.empty();
-        };
-    }
+  private static Optional<Goal> goal(FailoverState state) {
+    return switch (state) {
+      case StoppingVms s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+      case Proving s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+      case AwaitingOperator s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+      case Granting s -> Optional.of(new Goal(s.accepted().source(), Power.DOWN));
+      case RemovingTaints s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
+      case StartingVms s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
+      case Completed s -> Optional.of(new Goal(s.accepted().target(), Power.UP));
+      case RollingBack s -> Optional.of(new Goal(s.accepted().source(), Power.UP));
+      case Pending _, Closing _, DryRunPassed _, Failed _ -> Optional.empty();
+    };
+  }
 
-    private VmProgress() {}
+  private VmProgress() {}
 }

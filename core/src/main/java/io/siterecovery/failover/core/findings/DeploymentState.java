@@ -28,42 +28,42 @@ import org.jspecify.annotations.Nullable;
  * @param cordoned the reason for maintenance mode, if it is on
  */
 public record DeploymentState(
-        List<String> sites,
-        ProtectionZoneStatus zone,
-        boolean quorumReachable,
-        boolean complete,
-        List<ReportedGroup> groups,
-        List<OpenFailover> failovers,
-        List<OpenRun> runs,
-        Map<String, RecoveryPlanStatus> plans,
-        List<Subject> unprotected,
-        Optional<String> cordoned,
-        Instant now) {
+    List<String> sites,
+    ProtectionZoneStatus zone,
+    boolean quorumReachable,
+    boolean complete,
+    List<ReportedGroup> groups,
+    List<OpenFailover> failovers,
+    List<OpenRun> runs,
+    Map<String, RecoveryPlanStatus> plans,
+    List<Subject> unprotected,
+    Optional<String> cordoned,
+    Instant now) {
 
-    public record OpenFailover(String name, GroupId group, boolean repair, FailoverStatus status) {}
+  public record OpenFailover(String name, GroupId group, boolean repair, FailoverStatus status) {}
 
-    /**
-     * @param plan null for a run that lists its groups, or takes all
-     */
-    public record OpenRun(String name, @Nullable String plan, RecoveryRunStatus status) {
+  /**
+   * @param plan null for a run that lists its groups, or takes all
+   */
+  public record OpenRun(String name, @Nullable String plan, RecoveryRunStatus status) {
 
-        /** The groups that the run has yet to recover. */
-        Set<String> pendingGroups() {
-            return items(status.steps())
-                    .filter(step -> step.isGroup() && step.isOpen())
-                    .map(RecoveryRunStatus.Step::name)
-                    .collect(Collectors.toSet());
-        }
+    /** The groups that the run has yet to recover. */
+    Set<String> pendingGroups() {
+      return items(status.steps())
+          .filter(step -> step.isGroup() && step.isOpen())
+          .map(RecoveryRunStatus.Step::name)
+          .collect(Collectors.toSet());
     }
+  }
 
-    Optional<String> lostSite() {
-        return items(zone.sites())
-                .filter(site -> site.verdict().equals("SiteDown"))
-                .map(SiteStatus::name)
-                .findFirst();
-    }
+  Optional<String> lostSite() {
+    return items(zone.sites())
+        .filter(site -> site.verdict().equals("SiteDown"))
+        .map(SiteStatus::name)
+        .findFirst();
+  }
 
-    boolean areSitesHealthy() {
-        return items(zone.sites()).allMatch(site -> site.verdict().equals("Healthy"));
-    }
+  boolean areSitesHealthy() {
+    return items(zone.sites()).allMatch(site -> site.verdict().equals("Healthy"));
+  }
 }

@@ -12,5 +12,5 @@ import java.util.Set;
  */
 public record Nodes(Map<String, NodeFact> byName, Set<String> passedTaints) {
 
-    public static final Nodes UNKNOWN = new Nodes(Map.of(), Set.of());
+  public static final Nodes UNKNOWN = new Nodes(Map.of(), Set.of());
 }

@@ -14,28 +14,27 @@ import java.util.Map;
  * @param unknown what could not be read, and why
  */
 public record Usage(
-        Map<String, Map<String, Long>> requested,
-        Map<String, Pod> vms,
-        List<String> suspendable,
-        Map<String, RemainingQuota> quotas,
-        List<String> unknown) {
+    Map<String, Map<String, Long>> requested,
+    Map<String, Pod> vms,
+    List<String> suspendable,
+    Map<String, RemainingQuota> quotas,
+    List<String> unknown) {
 
-    public static final Usage UNREAD =
-            new Usage(Map.of(), Map.of(), List.of(), Map.of(), List.of());
+  public static final Usage UNREAD = new Usage(Map.of(), Map.of(), List.of(), Map.of(), List.of());
 
-    /** The launcher pod of a VM. */
-    public record Pod(String node, Map<String, Long> requests) {}
+  /** The launcher pod of a VM. */
+  public record Pod(String node, Map<String, Long> requests) {}
 
-    public Usage withQuotas(Map<String, RemainingQuota> read) {
-        return new Usage(requested, vms, suspendable, read, unknown);
-    }
+  public Usage withQuotas(Map<String, RemainingQuota> read) {
+    return new Usage(requested, vms, suspendable, read, unknown);
+  }
 
-    public Usage withSuspendable(List<String> offered) {
-        return new Usage(requested, vms, offered, quotas, unknown);
-    }
+  public Usage withSuspendable(List<String> offered) {
+    return new Usage(requested, vms, offered, quotas, unknown);
+  }
 
-    /** The same without what is known of pods. */
-    public Usage withoutPods(String why) {
-        return new Usage(Map.of(), Map.of(), List.of(), quotas, List.of(why));
-    }
+  /** The same without what is known of pods. */
+  public Usage withoutPods(String why) {
+    return new Usage(Map.of(), Map.of(), List.of(), quotas, List.of(why));
+  }
 }

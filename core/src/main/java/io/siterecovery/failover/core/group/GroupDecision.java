@@ -13,27 +13,27 @@ import java.util.stream.Stream;
  */
 public record GroupDecision(List<GroupEffect> actions, GroupReport report) {
 
-    /**
-     * The actions, plus the status writes if the actions stop VMs that run at the wrong site. Once
-     * those VMs are stopped, a later status could no longer name them.
-     */
-    public List<GroupEffect> actionsWithUrgentStatuses() {
-        return actions.isEmpty() || !report.isSplitBrainSuspected()
-                ? actions
-                : Stream.concat(actions.stream(), statuses().stream()).toList();
-    }
+  /**
+   * The actions, plus the status writes if the actions stop VMs that run at the wrong site. Once
+   * those VMs are stopped, a later status could no longer name them.
+   */
+  public List<GroupEffect> actionsWithUrgentStatuses() {
+    return actions.isEmpty() || !report.isSplitBrainSuspected()
+        ? actions
+        : Stream.concat(actions.stream(), statuses().stream()).toList();
+  }
 
-    /** Whether pending work for the group is about to change the statuses. */
-    public boolean isInProgress() {
-        return !actions.isEmpty() || report.awaitsDefinitions();
-    }
+  /** Whether pending work for the group is about to change the statuses. */
+  public boolean isInProgress() {
+    return !actions.isEmpty() || report.awaitsDefinitions();
+  }
 
-    public List<GroupEffect.WriteStatus> statuses() {
-        return report.statuses(_ -> true);
-    }
+  public List<GroupEffect.WriteStatus> statuses() {
+    return report.statuses(_ -> true);
+  }
 
-    /** The status writes for user-created objects, excluding replicated copies. */
-    public List<GroupEffect.WriteStatus> statusesOfOriginals() {
-        return report.statuses(copy -> !copy.isManagedCopy());
-    }
+  /** The status writes for user-created objects, excluding replicated copies. */
+  public List<GroupEffect.WriteStatus> statusesOfOriginals() {
+    return report.statuses(copy -> !copy.isManagedCopy());
+  }
 }

@@ -10,207 +10,204 @@ import java.util.Optional;
 /** Composes every command line that a message asks a user to run. */
 public final class Commands {
 
-    public static final String LIST_GROUPS = "kubectl get pg -A";
-    public static final String LIST_ZONES = "kubectl get protectionzones -A";
-    public static final String DESCRIBE_ATTACHMENTS = "kubectl describe volumeattachments";
-    public static final String UNFREEZE = "pgctl unfreeze";
+  public static final String LIST_GROUPS = "kubectl get pg -A";
+  public static final String LIST_ZONES = "kubectl get protectionzones -A";
+  public static final String DESCRIBE_ATTACHMENTS = "kubectl describe volumeattachments";
+  public static final String UNFREEZE = "pgctl unfreeze";
 
-    /** Says where to run a command, as in {@code run on cluster2: kubectl get pg -A}. */
-    public static String runOn(ClusterId cluster, String command) {
-        return "run on " + cluster + ": " + command;
-    }
+  /** Says where to run a command, as in {@code run on cluster2: kubectl get pg -A}. */
+  public static String runOn(ClusterId cluster, String command) {
+    return "run on " + cluster + ": " + command;
+  }
 
-    public static String runOnQuorumCluster(String command) {
-        return "run on the quorum cluster: " + command;
-    }
+  public static String runOnQuorumCluster(String command) {
+    return "run on the quorum cluster: " + command;
+  }
 
-    public static String describeGroup(GroupId group) {
-        return "kubectl describe pg " + named(group);
-    }
+  public static String describeGroup(GroupId group) {
+    return "kubectl describe pg " + named(group);
+  }
 
-    public static String editGroup(GroupId group) {
-        return "kubectl edit pg " + named(group);
-    }
+  public static String editGroup(GroupId group) {
+    return "kubectl edit pg " + named(group);
+  }
 
-    /** Discards this ProtectionGroup's spec in favor of its counterpart's. */
-    public static String adoptGroup(String name, String namespace) {
-        return "kubectl annotate pg %s -n %s %s=true".formatted(name, namespace, ApiGroups.ADOPT);
-    }
+  /** Discards this ProtectionGroup's spec in favor of its counterpart's. */
+  public static String adoptGroup(String name, String namespace) {
+    return "kubectl annotate pg %s -n %s %s=true".formatted(name, namespace, ApiGroups.ADOPT);
+  }
 
-    public static String startVm(String vm, String namespace) {
-        return "virtctl start %s -n %s".formatted(vm, namespace);
-    }
+  public static String startVm(String vm, String namespace) {
+    return "virtctl start %s -n %s".formatted(vm, namespace);
+  }
 
-    public static String describeVmis(String namespace) {
-        return "kubectl describe vmi -n " + namespace;
-    }
+  public static String describeVmis(String namespace) {
+    return "kubectl describe vmi -n " + namespace;
+  }
 
-    public static String describeVmi(String vm, String namespace) {
-        return "kubectl describe vmi %s -n %s".formatted(vm, namespace);
-    }
+  public static String describeVmi(String vm, String namespace) {
+    return "kubectl describe vmi %s -n %s".formatted(vm, namespace);
+  }
 
-    public static String describeNode(String node) {
-        return "kubectl describe node " + node;
-    }
+  public static String describeNode(String node) {
+    return "kubectl describe node " + node;
+  }
 
-    /** Makes KubeVirt schedule a VM on a node other than these. */
-    public static String reschedule(String vm, String namespace, Collection<String> nodes) {
-        return "kubectl cordon %s && kubectl delete vmi %s -n %s"
-                .formatted(String.join(" ", nodes), vm, namespace);
-    }
+  /** Makes KubeVirt schedule a VM on a node other than these. */
+  public static String reschedule(String vm, String namespace, Collection<String> nodes) {
+    return "kubectl cordon %s && kubectl delete vmi %s -n %s"
+        .formatted(String.join(" ", nodes), vm, namespace);
+  }
 
-    public static String removeFencingTokens(Collection<String> vms, String namespace) {
-        return "kubectl annotate vm %s %s- -n %s"
-                .formatted(String.join(" ", vms), ApiGroups.CLAIM, namespace);
-    }
+  public static String removeFencingTokens(Collection<String> vms, String namespace) {
+    return "kubectl annotate vm %s %s- -n %s"
+        .formatted(String.join(" ", vms), ApiGroups.CLAIM, namespace);
+  }
 
-    /** Stops KubeVirt from using a PVC for a VM's TPM and EFI state. */
-    public static String unlabelStatePvc(String pvc, String namespace) {
-        return "kubectl label pvc %s -n %s persistent-state-for-".formatted(pvc, namespace);
-    }
+  /** Stops KubeVirt from using a PVC for a VM's TPM and EFI state. */
+  public static String unlabelStatePvc(String pvc, String namespace) {
+    return "kubectl label pvc %s -n %s persistent-state-for-".formatted(pvc, namespace);
+  }
 
-    /** Lets a Released PV bind to a new PVC of the same name. */
-    public static String rebindPv(String pv) {
-        return patch(
-                "pv " + pv, "{\"spec\":{\"claimRef\":{\"uid\":null,\"resourceVersion\":null}}}");
-    }
+  /** Lets a Released PV bind to a new PVC of the same name. */
+  public static String rebindPv(String pv) {
+    return patch("pv " + pv, "{\"spec\":{\"claimRef\":{\"uid\":null,\"resourceVersion\":null}}}");
+  }
 
-    public static String deleteOwnership(GroupId group, String deployment) {
-        return "kubectl delete " + ownership(group, deployment);
-    }
+  public static String deleteOwnership(GroupId group, String deployment) {
+    return "kubectl delete " + ownership(group, deployment);
+  }
 
-    /**
-     * Sets a group's active site manually.
-     *
-     * @param running whether to record that the VMs should keep running
-     * @param resourceVersion makes the patch fail if the GroupOwnership has changed since
-     */
-    public static String setActiveSite(
-            GroupId group,
-            String deployment,
-            ClusterId site,
-            long epoch,
-            boolean running,
-            Optional<String> resourceVersion) {
-        return patch(
-                ownership(group, deployment),
-                "{\"spec\":{\"holder\":{\"at\":\"%s\",\"moving\":null,\"unclaimed\":null},\"epoch\":%d%s}%s}"
-                        .formatted(
-                                site,
-                                epoch,
-                                running ? ",\"meant\":\"running\"" : "",
-                                resourceVersion
-                                        .map(
-                                                ",\"metadata\":{\"resourceVersion\":\"%s\"}"
-                                                        ::formatted)
-                                        .orElse("")));
-    }
+  /**
+   * Sets a group's active site manually.
+   *
+   * @param running whether to record that the VMs should keep running
+   * @param resourceVersion makes the patch fail if the GroupOwnership has changed since
+   */
+  public static String setActiveSite(
+      GroupId group,
+      String deployment,
+      ClusterId site,
+      long epoch,
+      boolean running,
+      Optional<String> resourceVersion) {
+    return patch(
+        ownership(group, deployment),
+        "{\"spec\":{\"holder\":{\"at\":\"%s\",\"moving\":null,\"unclaimed\":null},\"epoch\":%d%s}%s}"
+            .formatted(
+                site,
+                epoch,
+                running ? ",\"meant\":\"running\"" : "",
+                resourceVersion
+                    .map(",\"metadata\":{\"resourceVersion\":\"%s\"}"::formatted)
+                    .orElse("")));
+  }
 
-    public static String runEmergency(GroupId group, ClusterId target) {
-        return "run: pgctl failover %s --to %s --emergency".formatted(named(group), target);
-    }
+  public static String runEmergency(GroupId group, ClusterId target) {
+    return "run: pgctl failover %s --to %s --emergency".formatted(named(group), target);
+  }
 
-    public static String runForcedEmergency(GroupId group, ClusterId target) {
-        return runEmergency(group, target) + " --force";
-    }
+  public static String runForcedEmergency(GroupId group, ClusterId target) {
+    return runEmergency(group, target) + " --force";
+  }
 
-    /** Cancels a Failover in the namespace in which the user created it. */
-    public static String runCancel(HistoryEntry failover) {
-        String[] origin = failover.origin().split("/", 2);
-        return "run: pgctl cancel %s -n %s".formatted(failover.name(), origin[origin.length - 1]);
-    }
+  /** Cancels a Failover in the namespace in which the user created it. */
+  public static String runCancel(HistoryEntry failover) {
+    String[] origin = failover.origin().split("/", 2);
+    return "run: pgctl cancel %s -n %s".formatted(failover.name(), origin[origin.length - 1]);
+  }
 
-    /** The command that {@code pgctl status} and the runbook give for a lost site. */
-    public static String recoverSite(ClusterId lost) {
-        return "pgctl failover --all --from " + lost + " --emergency";
-    }
+  /** The command that {@code pgctl status} and the runbook give for a lost site. */
+  public static String recoverSite(ClusterId lost) {
+    return "pgctl failover --all --from " + lost + " --emergency";
+  }
 
-    public static String forceFailover(GroupId group) {
-        return "pgctl failover " + named(group) + " --emergency --force";
-    }
+  public static String forceFailover(GroupId group) {
+    return "pgctl failover " + named(group) + " --emergency --force";
+  }
 
-    public static String reprotect(GroupId group) {
-        return "pgctl reprotect " + named(group);
-    }
+  public static String reprotect(GroupId group) {
+    return "pgctl reprotect " + named(group);
+  }
 
-    public static String reprotectDiscarding(GroupId group) {
-        return reprotect(group) + " --discard";
-    }
+  public static String reprotectDiscarding(GroupId group) {
+    return reprotect(group) + " --discard";
+  }
 
-    public static String test(GroupId group) {
-        return "pgctl test " + named(group);
-    }
+  public static String test(GroupId group) {
+    return "pgctl test " + named(group);
+  }
 
-    public static String replaceCredential(String deployment, ClusterId site) {
-        return "pgctl deployment replace-credential %s --site %s".formatted(deployment, site);
-    }
+  public static String replaceCredential(String deployment, ClusterId site) {
+    return "pgctl deployment replace-credential %s --site %s".formatted(deployment, site);
+  }
 
-    /** Prints a section of the runbook. */
-    public static String explain(String topic) {
-        return "pgctl explain " + topic;
-    }
+  /** Prints a section of the runbook. */
+  public static String explain(String topic) {
+    return "pgctl explain " + topic;
+  }
 
-    public static String drbdForcePromote(String resource) {
-        return "drbdadm primary --force " + resource + " && " + drbdDemote(resource);
-    }
+  public static String drbdForcePromote(String resource) {
+    return "drbdadm primary --force " + resource + " && " + drbdDemote(resource);
+  }
 
-    public static String drbdStatus(String resource) {
-        return "drbdadm status " + resource;
-    }
+  public static String drbdStatus(String resource) {
+    return "drbdadm status " + resource;
+  }
 
-    public static String drbdDemote(String resource) {
-        return "drbdadm secondary " + resource;
-    }
+  public static String drbdDemote(String resource) {
+    return "drbdadm secondary " + resource;
+  }
 
-    public static String drbdForceDemote(String resource) {
-        return "drbdadm secondary --force " + resource;
-    }
+  public static String drbdForceDemote(String resource) {
+    return "drbdadm secondary --force " + resource;
+  }
 
-    public static String drbdDown(String resource) {
-        return "drbdadm down " + resource;
-    }
+  public static String drbdDown(String resource) {
+    return "drbdadm down " + resource;
+  }
 
-    public static String drbdResumeIo(String resource) {
-        return "drbdadm resume-io " + resource;
-    }
+  public static String drbdResumeIo(String resource) {
+    return "drbdadm resume-io " + resource;
+  }
 
-    public static String drbdConnect(String resource, String peer) {
-        return "drbdadm connect " + resource + ":" + peer;
-    }
+  public static String drbdConnect(String resource, String peer) {
+    return "drbdadm connect " + resource + ":" + peer;
+  }
 
-    public static String drbdReconnect(String resource, String peer) {
-        return "drbdadm disconnect " + resource + ":" + peer + " && " + drbdConnect(resource, peer);
-    }
+  public static String drbdReconnect(String resource, String peer) {
+    return "drbdadm disconnect " + resource + ":" + peer + " && " + drbdConnect(resource, peer);
+  }
 
-    public static String drbdVerify(String resource, String peer, long startBytes) {
-        return "drbdadm verify --start=%d %s:%s".formatted(startBytes / 512, resource, peer);
-    }
+  public static String drbdVerify(String resource, String peer, long startBytes) {
+    return "drbdadm verify --start=%d %s:%s".formatted(startBytes / 512, resource, peer);
+  }
 
-    public static String drbdResync(String resource, String peer) {
-        return "drbdadm invalidate-remote --reset-bitmap=no " + resource + ":" + peer;
-    }
+  public static String drbdResync(String resource, String peer) {
+    return "drbdadm invalidate-remote --reset-bitmap=no " + resource + ":" + peer;
+  }
 
-    /**
-     * After a split brain the node may still be Connecting, and DRBD refuses {@code connect} until
-     * it is disconnected. A disk in use is not disconnected, because {@code secondary} fails first.
-     */
-    public static String drbdDiscard(String resource) {
-        return drbdDemote(resource)
-                + " && drbdadm disconnect %1$s && drbdadm connect --discard-my-data %1$s"
-                        .formatted(resource);
-    }
+  /**
+   * After a split brain the node may still be Connecting, and DRBD refuses {@code connect} until it
+   * is disconnected. A disk in use is not disconnected, because {@code secondary} fails first.
+   */
+  public static String drbdDiscard(String resource) {
+    return drbdDemote(resource)
+        + " && drbdadm disconnect %1$s && drbdadm connect --discard-my-data %1$s"
+            .formatted(resource);
+  }
 
-    private static String named(GroupId group) {
-        return group.name() + " -n " + group.namespace();
-    }
+  private static String named(GroupId group) {
+    return group.name() + " -n " + group.namespace();
+  }
 
-    private static String ownership(GroupId group, String deployment) {
-        return "groupownership " + group.ownershipName() + " -n dr-" + deployment;
-    }
+  private static String ownership(GroupId group, String deployment) {
+    return "groupownership " + group.ownershipName() + " -n dr-" + deployment;
+  }
 
-    private static String patch(String object, String json) {
-        return "kubectl patch " + object + " --type merge -p '" + json + "'";
-    }
+  private static String patch(String object, String json) {
+    return "kubectl patch " + object + " --type merge -p '" + json + "'";
+  }
 
-    private Commands() {}
+  private Commands() {}
 }

@@ -13,197 +13,189 @@ import java.util.TreeSet;
 /** Messages for failovers that failed: what happened, where the group is now, and what to do. */
 public final class FailureMessages {
 
-    static Message of(FailureCause cause) {
-        return switch (cause) {
-            case FailureCause.Cancelled _ -> Message.of(Reason.CANCELLED, "cancelled");
-            case FailureCause.HoldExpired c ->
-                    Message.of(
-                            Reason.HOLD_EXPIRED,
-                            "the hold was not cleared within OPERATOR_TIMEOUT (%s s)",
-                            c.timeout().toSeconds());
-            case FailureCause.Preempted c ->
-                    Message.of(Reason.PREEMPTED, "an emergency failover took over %s", c.group());
-            case FailureCause.OwnershipDeleted c ->
-                    Message.of(
-                                    Reason.OWNERSHIP_GONE,
-                                    "the failover was aborted because the GroupOwnership of %s was deleted",
-                                    c.group())
-                            .next(
-                                    "it is recreated automatically, and the site whose VMs have the latest fencing token becomes"
-                                            + " active. Set desiredState: running to restart VMs that the failover stopped. Check the"
-                                            + " Owned condition: %s",
-                                    Commands.describeGroup(c.group()));
-            case FailureCause.LockLost c ->
-                    Message.of(
-                                    Reason.LOCK_LOST,
-                                    "the failover was aborted because it lost the lock on %s, which %s",
-                                    c.group(),
-                                    location(c.owner()))
-                            .next("check Failover %s, which now holds the lock", c.failover());
-            case FailureCause.ActiveSiteChanged c ->
-                    Message.of(
-                                    Reason.HOLDER_CHANGED,
-                                    "%s no longer owns %s, which %s",
-                                    c.source(),
-                                    c.group(),
-                                    location(c.owner()))
-                            .next("check the group's status, then %s", Message.RETRY);
-            case FailureCause.AlreadyRan c ->
-                    Message.of(
-                                    Reason.HOLDER_CHANGED,
-                                    "this Failover has already locked and released %s, and cannot run twice",
-                                    c.group())
-                            .next(Message.RETRY);
-            case FailureCause.LockTimedOut c ->
-                    Message.of(
-                                    Reason.TIMED_OUT,
-                                    "could not acquire the failover lock for %s within %d s",
-                                    c.group(),
-                                    c.timeout().toSeconds())
-                            .next(Message.RETRY);
-            case FailureCause.SourceNotFenced c ->
-                    Message.of(
-                            Reason.SOURCE_NOT_FENCED,
-                            "could not fence %s on %s within %d s",
-                            c.group(),
-                            c.source(),
-                            c.timeout().toSeconds());
-            case FailureCause.SourceDidNotStop c ->
-                    Message.of(
-                            Reason.SOURCE_DID_NOT_STOP,
-                            "VMs did not stop on %s: %s%s",
-                            c.source(),
-                            VmMessages.of(c.vms()),
-                            VmMessages.hint(c.io()));
-            case FailureCause.SourceLost c ->
-                    Message.of(
-                            Reason.SOURCE_LOST,
-                            "%s went down before %s was transferred to %s, and a planned failover requires both sites",
-                            c.source(),
-                            c.group(),
-                            c.target());
-            case FailureCause.DataNotVerified c ->
-                    Message.of(
-                                    Reason.DATA_NOT_PROVEN,
-                                    "cannot verify that %s has all the data of %s",
-                                    c.target(),
-                                    c.group())
-                            .details(
-                                    c.issues().isEmpty()
-                                            ? c.commands()
-                                            : ReplicaMessages.of(c.issues()));
-            case FailureCause.NoVmStarted c ->
-                    Message.of(
-                            Reason.TARGET_DID_NOT_START,
-                            "%s is the active site, but no VM was started there: %s",
-                            c.target(),
-                            c.notRecovered());
-            case FailureCause.TargetDidNotStart c ->
-                    Message.of(
-                                    Reason.TARGET_DID_NOT_START,
-                                    "%s is the active site, but not all VMs are running there: %s%s%s",
-                                    c.target(),
-                                    VmMessages.of(c.vms()),
-                                    c.taints().map(FailureMessages::blockedBy).orElse(""),
-                                    VmMessages.hint(c.obstacles()))
-                            .next("to retry, %s to %s", Message.RETRY, c.target());
-            case FailureCause.OtherDisk c ->
-                    Message.of(
-                                    Reason.OTHER_DISK,
-                                    "VMs on %s are running from a different volume than the one that was verified: %s",
-                                    c.target(),
-                                    String.join("; ", ReplicaMessages.of(c.issues())))
-                            .next(
-                                    "stop them before they write more data, then check which volume they should use");
-            case FailureCause.RolledBack c -> {
-                Message original = Message.of(c.cause());
-                yield withOutcome(
-                        original,
-                        "rolled back to %s, %s"
-                                .formatted(c.source(), afterRollback(c.notRunning())),
-                        nextAfterRollback(original.reason(), c.group(), c.source()));
-            }
-            case FailureCause.NotRolledBack c ->
-                    withOutcome(
-                            Message.of(c.cause()),
-                            c.source() + " is unreachable, so the group has no active site",
-                            betweenSites(c.group(), c.source(), c.target(), c.deployment()));
-            case FailureCause.StillNotRecovered c -> {
-                Message original = Message.of(c.cause());
-                yield withOutcome(
-                        original,
-                        "still not recovered, and stopped at both sites: "
-                                + String.join(", ", new TreeSet<>(c.vms())),
-                        original.next());
-            }
-        };
-    }
+  static Message of(FailureCause cause) {
+    return switch (cause) {
+      case FailureCause.Cancelled _ -> Message.of(Reason.CANCELLED, "cancelled");
+      case FailureCause.HoldExpired c ->
+          Message.of(
+              Reason.HOLD_EXPIRED,
+              "the hold was not cleared within OPERATOR_TIMEOUT (%s s)",
+              c.timeout().toSeconds());
+      case FailureCause.Preempted c ->
+          Message.of(Reason.PREEMPTED, "an emergency failover took over %s", c.group());
+      case FailureCause.OwnershipDeleted c ->
+          Message.of(
+                  Reason.OWNERSHIP_GONE,
+                  "the failover was aborted because the GroupOwnership of %s was deleted",
+                  c.group())
+              .next(
+                  "it is recreated automatically, and the site whose VMs have the latest fencing token becomes"
+                      + " active. Set desiredState: running to restart VMs that the failover stopped. Check the"
+                      + " Owned condition: %s",
+                  Commands.describeGroup(c.group()));
+      case FailureCause.LockLost c ->
+          Message.of(
+                  Reason.LOCK_LOST,
+                  "the failover was aborted because it lost the lock on %s, which %s",
+                  c.group(),
+                  location(c.owner()))
+              .next("check Failover %s, which now holds the lock", c.failover());
+      case FailureCause.ActiveSiteChanged c ->
+          Message.of(
+                  Reason.HOLDER_CHANGED,
+                  "%s no longer owns %s, which %s",
+                  c.source(),
+                  c.group(),
+                  location(c.owner()))
+              .next("check the group's status, then %s", Message.RETRY);
+      case FailureCause.AlreadyRan c ->
+          Message.of(
+                  Reason.HOLDER_CHANGED,
+                  "this Failover has already locked and released %s, and cannot run twice",
+                  c.group())
+              .next(Message.RETRY);
+      case FailureCause.LockTimedOut c ->
+          Message.of(
+                  Reason.TIMED_OUT,
+                  "could not acquire the failover lock for %s within %d s",
+                  c.group(),
+                  c.timeout().toSeconds())
+              .next(Message.RETRY);
+      case FailureCause.SourceNotFenced c ->
+          Message.of(
+              Reason.SOURCE_NOT_FENCED,
+              "could not fence %s on %s within %d s",
+              c.group(),
+              c.source(),
+              c.timeout().toSeconds());
+      case FailureCause.SourceDidNotStop c ->
+          Message.of(
+              Reason.SOURCE_DID_NOT_STOP,
+              "VMs did not stop on %s: %s%s",
+              c.source(),
+              VmMessages.of(c.vms()),
+              VmMessages.hint(c.io()));
+      case FailureCause.SourceLost c ->
+          Message.of(
+              Reason.SOURCE_LOST,
+              "%s went down before %s was transferred to %s, and a planned failover requires both sites",
+              c.source(),
+              c.group(),
+              c.target());
+      case FailureCause.DataNotVerified c ->
+          Message.of(
+                  Reason.DATA_NOT_PROVEN,
+                  "cannot verify that %s has all the data of %s",
+                  c.target(),
+                  c.group())
+              .details(c.issues().isEmpty() ? c.commands() : ReplicaMessages.of(c.issues()));
+      case FailureCause.NoVmStarted c ->
+          Message.of(
+              Reason.TARGET_DID_NOT_START,
+              "%s is the active site, but no VM was started there: %s",
+              c.target(),
+              c.notRecovered());
+      case FailureCause.TargetDidNotStart c ->
+          Message.of(
+                  Reason.TARGET_DID_NOT_START,
+                  "%s is the active site, but not all VMs are running there: %s%s%s",
+                  c.target(),
+                  VmMessages.of(c.vms()),
+                  c.taints().map(FailureMessages::blockedBy).orElse(""),
+                  VmMessages.hint(c.obstacles()))
+              .next("to retry, %s to %s", Message.RETRY, c.target());
+      case FailureCause.OtherDisk c ->
+          Message.of(
+                  Reason.OTHER_DISK,
+                  "VMs on %s are running from a different volume than the one that was verified: %s",
+                  c.target(),
+                  String.join("; ", ReplicaMessages.of(c.issues())))
+              .next(
+                  "stop them before they write more data, then check which volume they should use");
+      case FailureCause.RolledBack c -> {
+        Message original = Message.of(c.cause());
+        yield withOutcome(
+            original,
+            "rolled back to %s, %s".formatted(c.source(), afterRollback(c.notRunning())),
+            nextAfterRollback(original.reason(), c.group(), c.source()));
+      }
+      case FailureCause.NotRolledBack c ->
+          withOutcome(
+              Message.of(c.cause()),
+              c.source() + " is unreachable, so the group has no active site",
+              betweenSites(c.group(), c.source(), c.target(), c.deployment()));
+      case FailureCause.StillNotRecovered c -> {
+        Message original = Message.of(c.cause());
+        yield withOutcome(
+            original,
+            "still not recovered, and stopped at both sites: "
+                + String.join(", ", new TreeSet<>(c.vms())),
+            original.next());
+      }
+    };
+  }
 
-    /** The next step for a group that has no active site and no running failover. */
-    public static String betweenSites(
-            GroupId group, ClusterId source, ClusterId target, String deployment) {
-        return awaitRollback(
-                source, Commands.runEmergency(group, target) + " --deployment " + deployment);
-    }
+  /** The next step for a group that has no active site and no running failover. */
+  public static String betweenSites(
+      GroupId group, ClusterId source, ClusterId target, String deployment) {
+    return awaitRollback(
+        source, Commands.runEmergency(group, target) + " --deployment " + deployment);
+  }
 
-    static String awaitRollback(ClusterId source, String runEmergency) {
-        return "the group is rolled back automatically once %1$s is reachable. If %1$s is permanently lost, %2$s"
-                .formatted(source, runEmergency);
-    }
+  static String awaitRollback(ClusterId source, String runEmergency) {
+    return "the group is rolled back automatically once %1$s is reachable. If %1$s is permanently lost, %2$s"
+        .formatted(source, runEmergency);
+  }
 
-    private static Message withOutcome(Message original, String outcome, String next) {
-        return new Message(
-                original.reason(), original.summary() + "; " + outcome, next, original.details());
-    }
+  private static Message withOutcome(Message original, String outcome, String next) {
+    return new Message(
+        original.reason(), original.summary() + "; " + outcome, next, original.details());
+  }
 
-    private static String afterRollback(Optional<PendingVms> notRunning) {
-        if (notRunning.isEmpty()) {
-            return "where the group stays stopped as before";
-        }
-        PendingVms pending = notRunning.get();
-        if (!pending.reachable()) {
-            return "where the VMs start once it is reachable";
-        }
-        return pending.vms().isEmpty()
-                ? "where all VMs are running"
-                : "where these VMs are not running yet: " + VmMessages.of(pending);
+  private static String afterRollback(Optional<PendingVms> notRunning) {
+    if (notRunning.isEmpty()) {
+      return "where the group stays stopped as before";
     }
-
-    /** Goes by the reason, because a rollback reads its cause back from the status as text. */
-    private static String nextAfterRollback(String reason, GroupId group, ClusterId source) {
-        Map<Reason, String> steps =
-                Map.of(
-                        Reason.CANCELLED, "if you still want to fail over",
-                        Reason.DATA_NOT_PROVEN,
-                                "check replication with %s; once it is healthy"
-                                        .formatted(Commands.describeGroup(group)),
-                        Reason.SOURCE_DID_NOT_STOP,
-                                "on %s, find the cause with %s; once it is fixed"
-                                        .formatted(
-                                                source, Commands.describeVmis(group.namespace())),
-                        Reason.SOURCE_LOST, "once %s is reachable and stable".formatted(source),
-                        Reason.SOURCE_NOT_FENCED,
-                                "check whether the API server of %s is slow or denies the control plane's requests; once that is fixed"
-                                        .formatted(source));
-        return Reason.parse(reason)
-                .map(steps::get)
-                .map(step -> step + ", " + Message.RETRY)
-                .orElse("");
+    PendingVms pending = notRunning.get();
+    if (!pending.reachable()) {
+      return "where the VMs start once it is reachable";
     }
+    return pending.vms().isEmpty()
+        ? "where all VMs are running"
+        : "where these VMs are not running yet: " + VmMessages.of(pending);
+  }
 
-    private static String blockedBy(FailureCause.BlockingTaints blocking) {
-        return "; blocked by taint "
-                + blocking.taints()
-                + (blocking.waitsFor().isEmpty() ? "" : " (" + blocking.waitsFor() + ")");
-    }
+  /** Goes by the reason, because a rollback reads its cause back from the status as text. */
+  private static String nextAfterRollback(String reason, GroupId group, ClusterId source) {
+    Map<Reason, String> steps =
+        Map.of(
+            Reason.CANCELLED, "if you still want to fail over",
+            Reason.DATA_NOT_PROVEN,
+                "check replication with %s; once it is healthy"
+                    .formatted(Commands.describeGroup(group)),
+            Reason.SOURCE_DID_NOT_STOP,
+                "on %s, find the cause with %s; once it is fixed"
+                    .formatted(source, Commands.describeVmis(group.namespace())),
+            Reason.SOURCE_LOST, "once %s is reachable and stable".formatted(source),
+            Reason.SOURCE_NOT_FENCED,
+                "check whether the API server of %s is slow or denies the control plane's requests; once that is fixed"
+                    .formatted(source));
+    return Reason.parse(reason).map(steps::get).map(step -> step + ", " + Message.RETRY).orElse("");
+  }
 
-    private static String location(Owner owner) {
-        return switch (owner) {
-            case Owner.At(var cluster) -> "is active on " + cluster;
-            case Owner.Moving(var from, var to) -> "is failing over from " + from + " to " + to;
-            case Owner.Unclaimed() -> "has no active site";
-        };
-    }
+  private static String blockedBy(FailureCause.BlockingTaints blocking) {
+    return "; blocked by taint "
+        + blocking.taints()
+        + (blocking.waitsFor().isEmpty() ? "" : " (" + blocking.waitsFor() + ")");
+  }
 
-    private FailureMessages() {}
+  private static String location(Owner owner) {
+    return switch (owner) {
+      case Owner.At(var cluster) -> "is active on " + cluster;
+      case Owner.Moving(var from, var to) -> "is failing over from " + from + " to " + to;
+      case Owner.Unclaimed() -> "has no active site";
+    };
+  }
+
+  private FailureMessages() {}
 }

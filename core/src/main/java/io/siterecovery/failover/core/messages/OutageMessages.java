@@ -6,42 +6,35 @@ import io.siterecovery.failover.core.refusal.Reason;
 
 /** Messages for faults that keep the control plane from observing a site. */
 public final class OutageMessages {
-    public static final String BEHIND =
-            "the control plane is behind in reading the reports of node agents, so statuses are delayed and failovers are slower. Check the CPU of the control plane and of Kafka";
+  public static final String BEHIND =
+      "the control plane is behind in reading the reports of node agents, so statuses are delayed and failovers are slower. Check the CPU of the control plane and of Kafka";
 
-    static Message of(OutageCause cause) {
-        return switch (cause) {
-            case OutageCause.CredentialRejected c ->
-                    Message.of(
-                                    Reason.CREDENTIAL_REJECTED,
-                                    "%s",
-                                    credentialRejected(c.site(), c.error()))
-                            .next(
-                                    "replace the credential: %s",
-                                    Commands.replaceCredential(c.deployment(), c.site()));
-            case OutageCause.KafkaUnavailable c ->
-                    Message.of(
-                                    Reason.KAFKA_UNAVAILABLE,
-                                    "%s",
-                                    kafkaUnavailable(c.error(), c.ended()))
-                            .next(
-                                    c.ended()
-                                            ? "wait a minute for the agents"
-                                            : "restore Kafka; its data is not needed. See: "
-                                                    + Commands.explain("kafka"));
-        };
-    }
+  static Message of(OutageCause cause) {
+    return switch (cause) {
+      case OutageCause.CredentialRejected c ->
+          Message.of(Reason.CREDENTIAL_REJECTED, "%s", credentialRejected(c.site(), c.error()))
+              .next(
+                  "replace the credential: %s",
+                  Commands.replaceCredential(c.deployment(), c.site()));
+      case OutageCause.KafkaUnavailable c ->
+          Message.of(Reason.KAFKA_UNAVAILABLE, "%s", kafkaUnavailable(c.error(), c.ended()))
+              .next(
+                  c.ended()
+                      ? "wait a minute for the agents"
+                      : "restore Kafka; its data is not needed. See: " + Commands.explain("kafka"));
+    };
+  }
 
-    public static String credentialRejected(ClusterId site, String error) {
-        return "%s rejects the control plane's credential (%s)".formatted(site, error);
-    }
+  public static String credentialRejected(ClusterId site, String error) {
+    return "%s rejects the control plane's credential (%s)".formatted(site, error);
+  }
 
-    public static String kafkaUnavailable(String error, boolean ended) {
-        return ended
-                ? "Kafka is back after an outage, and node agents have not reconnected yet"
-                : "Kafka is unavailable (%s), so VM states may be outdated and node agents cannot report"
-                        .formatted(error);
-    }
+  public static String kafkaUnavailable(String error, boolean ended) {
+    return ended
+        ? "Kafka is back after an outage, and node agents have not reconnected yet"
+        : "Kafka is unavailable (%s), so VM states may be outdated and node agents cannot report"
+            .formatted(error);
+  }
 
-    private OutageMessages() {}
+  private OutageMessages() {}
 }

@@ -7,56 +7,44 @@ import java.util.stream.Stream;
 /** Messages for reprotect operations that are refused or fail. */
 final class ReprotectMessages {
 
-    static Message of(ReprotectCause cause) {
-        return switch (cause) {
-            case ReprotectCause.NotActiveSite c ->
-                    Message.of(
-                                    Reason.NOT_ACTIVE_SITE,
-                                    "%s is not the active site of %s, and reprotect keeps only the data of the active site",
-                                    c.site(),
-                                    c.group())
-                            .next("set targetCluster to the group's status.activeCluster");
-            case ReprotectCause.ApprovalNeeded c ->
-                    Message.of(
-                                    Reason.APPROVAL_NEEDED,
-                                    "replicas of %s have diverged, and discarding their changes requires your approval",
-                                    c.group())
-                            .next(
-                                    "review and approve it: %s",
-                                    Commands.reprotectDiscarding(c.group()))
-                            .details(
-                                    c.replicas().stream()
-                                            .map(
-                                                    r ->
-                                                            "%s on %s (id %s)"
-                                                                    .formatted(
-                                                                            r.disks(), r.node(),
-                                                                            r.id()))
-                                            .toList());
-            case ReprotectCause.AgentsCannotReconnect c ->
-                    Message.of(
-                                    Reason.MANUAL_ACTION_REQUIRED,
-                                    "node agents cannot repair the replicas of %s: %s",
-                                    c.group(),
-                                    c.why())
-                            .next(
-                                    "run the commands in the Reprotecting condition: %s",
-                                    Commands.describeGroup(c.group()));
-            case ReprotectCause.NotConnected c ->
-                    Message.of(
-                                    Reason.NOT_CONNECTED,
-                                    "the replicas of %s are not connected",
-                                    c.group())
-                            .next(
-                                    "check the replication network and DRBD's kernel log (dmesg) on the nodes listed, then run %s",
-                                    Commands.reprotect(c.group()))
-                            .details(
-                                    Stream.concat(
-                                                    c.agentErrors().stream(),
-                                                    ReplicaMessages.of(c.issues()).stream())
-                                            .toList());
-        };
-    }
+  static Message of(ReprotectCause cause) {
+    return switch (cause) {
+      case ReprotectCause.NotActiveSite c ->
+          Message.of(
+                  Reason.NOT_ACTIVE_SITE,
+                  "%s is not the active site of %s, and reprotect keeps only the data of the active site",
+                  c.site(),
+                  c.group())
+              .next("set targetCluster to the group's status.activeCluster");
+      case ReprotectCause.ApprovalNeeded c ->
+          Message.of(
+                  Reason.APPROVAL_NEEDED,
+                  "replicas of %s have diverged, and discarding their changes requires your approval",
+                  c.group())
+              .next("review and approve it: %s", Commands.reprotectDiscarding(c.group()))
+              .details(
+                  c.replicas().stream()
+                      .map(r -> "%s on %s (id %s)".formatted(r.disks(), r.node(), r.id()))
+                      .toList());
+      case ReprotectCause.AgentsCannotReconnect c ->
+          Message.of(
+                  Reason.MANUAL_ACTION_REQUIRED,
+                  "node agents cannot repair the replicas of %s: %s",
+                  c.group(),
+                  c.why())
+              .next(
+                  "run the commands in the Reprotecting condition: %s",
+                  Commands.describeGroup(c.group()));
+      case ReprotectCause.NotConnected c ->
+          Message.of(Reason.NOT_CONNECTED, "the replicas of %s are not connected", c.group())
+              .next(
+                  "check the replication network and DRBD's kernel log (dmesg) on the nodes listed, then run %s",
+                  Commands.reprotect(c.group()))
+              .details(
+                  Stream.concat(c.agentErrors().stream(), ReplicaMessages.of(c.issues()).stream())
+                      .toList());
+    };
+  }
 
-    private ReprotectMessages() {}
+  private ReprotectMessages() {}
 }

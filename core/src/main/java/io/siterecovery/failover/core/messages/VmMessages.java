@@ -14,119 +14,109 @@ import java.util.stream.Collectors;
 /** Messages about single VMs: why they have not stopped or started, or were not recovered. */
 public final class VmMessages {
 
-    public static final String API_UNREACHABLE = "the API server is unreachable";
+  public static final String API_UNREACHABLE = "the API server is unreachable";
 
-    static String of(PendingVms pending) {
-        return pending.reachable()
-                ? pending.vms().stream()
-                        .map(vm -> of(vm, pending.namespace()))
-                        .collect(Collectors.joining(", "))
-                : API_UNREACHABLE;
+  static String of(PendingVms pending) {
+    return pending.reachable()
+        ? pending.vms().stream()
+            .map(vm -> of(vm, pending.namespace()))
+            .collect(Collectors.joining(", "))
+        : API_UNREACHABLE;
+  }
+
+  private static String of(PendingVms.Vm vm, String namespace) {
+    if (!vm.waitsFor().isEmpty()) {
+      return vm.name() + " (waiting for " + vm.waitsFor() + ")";
     }
+    return vm.problem().isEmpty()
+        ? vm.name()
+        : "%s (KubeVirt: %s; see %s)"
+            .formatted(vm.name(), vm.problem(), Commands.describeVmi(vm.name(), namespace));
+  }
 
-    private static String of(PendingVms.Vm vm, String namespace) {
-        if (!vm.waitsFor().isEmpty()) {
-            return vm.name() + " (waiting for " + vm.waitsFor() + ")";
-        }
-        return vm.problem().isEmpty()
-                ? vm.name()
-                : "%s (KubeVirt: %s; see %s)"
+  /** A clause to append to a list of VMs; empty if there is no obstacle. */
+  public static String hint(StartObstacles obstacles) {
+    StringBuilder hint = new StringBuilder();
+    obstacles
+        .misplaced()
+        .forEach(
+            (vm, nodes) ->
+                hint.append(
+                    "; %s is scheduled on %s, where DRBD cannot open its disks. To reschedule it, %s"
                         .formatted(
-                                vm.name(),
-                                vm.problem(),
-                                Commands.describeVmi(vm.name(), namespace));
-    }
+                            vm,
+                            String.join(", ", nodes),
+                            Commands.runOn(
+                                obstacles.site(),
+                                Commands.reschedule(vm, obstacles.namespace(), nodes)))));
+    obstacles.closedNodes().stream()
+        .sorted()
+        .findFirst()
+        .ifPresent(
+            node ->
+                hint.append(
+                    "; node %s accepts no new VMs until its node agent removes the start-up taint. For details, run %s"
+                        .formatted(node, Commands.describeNode(node))));
+    return hint.toString();
+  }
 
-    /** A clause to append to a list of VMs; empty if there is no obstacle. */
-    public static String hint(StartObstacles obstacles) {
-        StringBuilder hint = new StringBuilder();
-        obstacles
-                .misplaced()
-                .forEach(
-                        (vm, nodes) ->
-                                hint.append(
-                                        "; %s is scheduled on %s, where DRBD cannot open its disks. To reschedule it, %s"
-                                                .formatted(
-                                                        vm,
-                                                        String.join(", ", nodes),
-                                                        Commands.runOn(
-                                                                obstacles.site(),
-                                                                Commands.reschedule(
-                                                                        vm,
-                                                                        obstacles.namespace(),
-                                                                        nodes)))));
-        obstacles.closedNodes().stream()
-                .sorted()
-                .findFirst()
-                .ifPresent(
-                        node ->
-                                hint.append(
-                                        "; node %s accepts no new VMs until its node agent removes the start-up taint. For details, run %s"
-                                                .formatted(node, Commands.describeNode(node))));
-        return hint.toString();
+  /** A clause to append to a list of VMs; empty if no I/O is suspended. */
+  public static String hint(Optional<SuspendedIo> suspended) {
+    if (suspended.isEmpty()) {
+      return "";
     }
-
-    /** A clause to append to a list of VMs; empty if no I/O is suspended. */
-    public static String hint(Optional<SuspendedIo> suspended) {
-        if (suspended.isEmpty()) {
-            return "";
-        }
-        SuspendedIo io = suspended.get();
-        String cause =
-                "; DRBD has lost quorum on %s and suspended I/O, so these VMs cannot stop"
-                        .formatted(io.source());
-        if (!io.emergency()) {
-            return cause
-                    + "; restore the replication link, or cancel and run an emergency failover";
-        }
-        return cause
-                + io.release()
-                        .map(action -> "; " + ReplicaMessages.manualAction(action))
-                        .orElse(" until the node agents have released their disks");
+    SuspendedIo io = suspended.get();
+    String cause =
+        "; DRBD has lost quorum on %s and suspended I/O, so these VMs cannot stop"
+            .formatted(io.source());
+    if (!io.emergency()) {
+      return cause + "; restore the replication link, or cancel and run an emergency failover";
     }
+    return cause
+        + io.release()
+            .map(action -> "; " + ReplicaMessages.manualAction(action))
+            .orElse(" until the node agents have released their disks");
+  }
 
-    public static String didNotStop(
-            String vm, String namespace, ClusterId source, ClusterId target) {
-        return "it did not stop on %s (see %s there); once it has stopped, %s"
-                .formatted(source, Commands.describeVmi(vm, namespace), retry(target));
-    }
+  public static String didNotStop(String vm, String namespace, ClusterId source, ClusterId target) {
+    return "it did not stop on %s (see %s there); once it has stopped, %s"
+        .formatted(source, Commands.describeVmi(vm, namespace), retry(target));
+  }
 
-    public static String notFenced(ClusterId target) {
-        return "it joined the group or lost its annotations during the failover, so it may still be running at the other site; "
-                + retry(target);
-    }
+  public static String notFenced(ClusterId target) {
+    return "it joined the group or lost its annotations during the failover, so it may still be running at the other site; "
+        + retry(target);
+  }
 
-    public static String notFound() {
-        return "neither site has a VM with this name; correct the name in the group, or remove it";
-    }
+  public static String notFound() {
+    return "neither site has a VM with this name; correct the name in the group, or remove it";
+  }
 
-    public static String resourcesMissing(ClusterId target, List<String> missing) {
-        return missing(target, missing) + "; once this is fixed, " + retry(target);
-    }
+  public static String resourcesMissing(ClusterId target, List<String> missing) {
+    return missing(target, missing) + "; once this is fixed, " + retry(target);
+  }
 
-    public static String cannotStart(ClusterId target, List<Obstacle> obstacles) {
-        return "it cannot start on %s: %s; once this is fixed, %s"
-                .formatted(
-                        target,
-                        Message.list(obstacles.stream().map(Obstacle::detail).toList()),
-                        retry(target));
-    }
+  public static String cannotStart(ClusterId target, List<Obstacle> obstacles) {
+    return "it cannot start on %s: %s; once this is fixed, %s"
+        .formatted(
+            target, Message.list(obstacles.stream().map(Obstacle::detail).toList()), retry(target));
+  }
 
-    public static String needsManualAction(ManualAction action, ClusterId target) {
-        return ReplicaMessages.manualAction(action) + "; then " + retry(target);
-    }
+  public static String needsManualAction(ManualAction action, ClusterId target) {
+    return ReplicaMessages.manualAction(action) + "; then " + retry(target);
+  }
 
-    public static String notVerified(List<ReplicaIssue> issues, ClusterId target) {
-        return Message.list(ReplicaMessages.of(issues)) + "; once this is fixed, " + retry(target);
-    }
+  public static String notVerified(List<ReplicaIssue> issues, ClusterId target) {
+    return Message.list(ReplicaMessages.of(issues)) + "; once this is fixed, " + retry(target);
+  }
 
-    static String missing(ClusterId site, List<String> missing) {
-        return site + " is missing " + String.join(", ", missing);
-    }
+  static String missing(ClusterId site, List<String> missing) {
+    return site + " is missing " + String.join(", ", missing);
+  }
 
-    private static String retry(ClusterId target) {
-        return "fail over to " + target + " again";
-    }
+  private static String retry(ClusterId target) {
+    return "fail over to " + target + " again";
+  }
 
-    private VmMessages() {}
+  private VmMessages() {}
 }

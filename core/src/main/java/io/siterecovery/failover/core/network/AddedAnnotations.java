@@ -14,43 +14,41 @@ import java.util.TreeSet;
  * never synced back to the original after a failover.
  */
 public final class AddedAnnotations {
-    /** The annotations that Site Recovery added to the object, or to a VM's pod template. */
-    public static Map<String, String> of(ResourceKind kind, JsonNode object) {
-        JsonNode annotations = object.at(metadata(kind) + "/annotations");
-        Map<String, String> added = new TreeMap<>();
-        for (String key : annotations.path(ApiGroups.ADDED_ANNOTATIONS).asText().split(",", -1)) {
-            if (annotations.has(key)) {
-                added.put(key, annotations.get(key).asText());
-            }
-        }
-        return added;
+  /** The annotations that Site Recovery added to the object, or to a VM's pod template. */
+  public static Map<String, String> of(ResourceKind kind, JsonNode object) {
+    JsonNode annotations = object.at(metadata(kind) + "/annotations");
+    Map<String, String> added = new TreeMap<>();
+    for (String key : annotations.path(ApiGroups.ADDED_ANNOTATIONS).asText().split(",", -1)) {
+      if (annotations.has(key)) {
+        added.put(key, annotations.get(key).asText());
+      }
     }
+    return added;
+  }
 
-    static void add(ResourceKind kind, ObjectNode definition, Map<String, String> added) {
-        if (!added.isEmpty()) {
-            ObjectNode annotations = definition.withObject(metadata(kind) + "/annotations");
-            added.forEach(annotations::put);
-            annotations.put(
-                    ApiGroups.ADDED_ANNOTATIONS, String.join(",", new TreeSet<>(added.keySet())));
-        }
+  static void add(ResourceKind kind, ObjectNode definition, Map<String, String> added) {
+    if (!added.isEmpty()) {
+      ObjectNode annotations = definition.withObject(metadata(kind) + "/annotations");
+      added.forEach(annotations::put);
+      annotations.put(ApiGroups.ADDED_ANNOTATIONS, String.join(",", new TreeSet<>(added.keySet())));
     }
+  }
 
-    /** Removes from a definition what was added to the object that it was made from. */
-    static void remove(ResourceKind kind, ObjectNode definition, JsonNode object) {
-        Set<String> keys = of(kind, object).keySet();
-        if (!keys.isEmpty()
-                && definition.at(metadata(kind) + "/annotations")
-                        instanceof ObjectNode annotations) {
-            annotations.remove(keys).remove(ApiGroups.ADDED_ANNOTATIONS);
-            if (annotations.isEmpty()) {
-                definition.withObject(metadata(kind)).remove("annotations");
-            }
-        }
+  /** Removes from a definition what was added to the object that it was made from. */
+  static void remove(ResourceKind kind, ObjectNode definition, JsonNode object) {
+    Set<String> keys = of(kind, object).keySet();
+    if (!keys.isEmpty()
+        && definition.at(metadata(kind) + "/annotations") instanceof ObjectNode annotations) {
+      annotations.remove(keys).remove(ApiGroups.ADDED_ANNOTATIONS);
+      if (annotations.isEmpty()) {
+        definition.withObject(metadata(kind)).remove("annotations");
+      }
     }
+  }
 
-    private static String metadata(ResourceKind kind) {
-        return kind.equals(ResourceKind.VIRTUAL_MACHINE) ? "/spec/template/metadata" : "/metadata";
-    }
+  private static String metadata(ResourceKind kind) {
+    return kind.equals(ResourceKind.VIRTUAL_MACHINE) ? "/spec/template/metadata" : "/metadata";
+  }
 
-    private AddedAnnotations() {}
+  private AddedAnnotations() {}
 }

@@ -14,39 +14,39 @@ import java.util.stream.Stream;
  *     are the last ones that were seen
  */
 public record Listing(State state, Map<String, JsonNode> objects) {
-    public static final Listing PENDING = new Listing(State.PENDING, Map.of());
+  public static final Listing PENDING = new Listing(State.PENDING, Map.of());
 
-    public enum State {
-        /** The watch has not started, or is interrupted. */
-        PENDING,
-        LISTED,
-        NOT_INSTALLED,
-        FORBIDDEN
-    }
+  public enum State {
+    /** The watch has not started, or is interrupted. */
+    PENDING,
+    LISTED,
+    NOT_INSTALLED,
+    FORBIDDEN
+  }
 
-    /** Whether an absent object is known not to exist. */
-    public boolean isKnown() {
-        return state == State.LISTED || state == State.NOT_INSTALLED;
-    }
+  /** Whether an absent object is known not to exist. */
+  public boolean isKnown() {
+    return state == State.LISTED || state == State.NOT_INSTALLED;
+  }
 
-    public Optional<JsonNode> get(String name) {
-        return Optional.ofNullable(objects.get(name));
-    }
+  public Optional<JsonNode> get(String name) {
+    return Optional.ofNullable(objects.get(name));
+  }
 
-    public Stream<JsonNode> stream() {
-        return objects.values().stream();
-    }
+  public Stream<JsonNode> stream() {
+    return objects.values().stream();
+  }
 
-    /** Why the objects are not known; empty if they are. */
-    public Optional<String> problem(ResourceKind kind, ClusterId site) {
-        return switch (state) {
-            case LISTED, NOT_INSTALLED -> Optional.empty();
-            case PENDING ->
-                    Optional.of("%s on %s have not been listed yet".formatted(kind.plural(), site));
-            case FORBIDDEN ->
-                    Optional.of(
-                            "the control plane may not watch %s on %s. Apply rbac-network.yaml there"
-                                    .formatted(kind.plural(), site));
-        };
-    }
+  /** Why the objects are not known; empty if they are. */
+  public Optional<String> problem(ResourceKind kind, ClusterId site) {
+    return switch (state) {
+      case LISTED, NOT_INSTALLED -> Optional.empty();
+      case PENDING ->
+          Optional.of("%s on %s have not been listed yet".formatted(kind.plural(), site));
+      case FORBIDDEN ->
+          Optional.of(
+              "the control plane may not watch %s on %s. Apply rbac-network.yaml there"
+                  .formatted(kind.plural(), site));
+    };
+  }
 }

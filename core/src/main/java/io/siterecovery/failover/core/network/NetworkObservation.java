@@ -15,17 +15,14 @@ import java.util.Optional;
  * @param dns the last result for the group's DNS names
  */
 public record NetworkObservation(
-        Map<ClusterId, SiteObjects> sites,
-        NetworkMap toDr,
-        DnsSuffixes domains,
-        Optional<Dns> dns) {
-    public static final NetworkObservation NONE =
-            new NetworkObservation(Map.of(), NetworkMap.NONE, DnsSuffixes.NONE, Optional.empty());
+    Map<ClusterId, SiteObjects> sites, NetworkMap toDr, DnsSuffixes domains, Optional<Dns> dns) {
+  public static final NetworkObservation NONE =
+      new NetworkObservation(Map.of(), NetworkMap.NONE, DnsSuffixes.NONE, Optional.empty());
 
-    /** A result holds only for the site and the names that it was found for. */
-    public record Dns(ClusterId site, long epoch, List<DnsName> names, Reachability result) {}
+  /** A result holds only for the site and the names that it was found for. */
+  public record Dns(ClusterId site, long epoch, List<DnsName> names, Reachability result) {}
 
-    public SiteObjects at(ClusterId site) {
-        return sites.getOrDefault(site, SiteObjects.NONE);
-    }
+  public SiteObjects at(ClusterId site) {
+    return sites.getOrDefault(site, SiteObjects.NONE);
+  }
 }

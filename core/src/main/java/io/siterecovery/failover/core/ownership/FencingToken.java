@@ -12,32 +12,28 @@ import java.util.Optional;
  */
 public record FencingToken(String deployment, String group, long epoch, long term) {
 
-    public static FencingToken of(String deployment, GroupId group, long epoch, long term) {
-        return new FencingToken(deployment, group.ownershipName(), epoch, term);
-    }
+  public static FencingToken of(String deployment, GroupId group, long epoch, long term) {
+    return new FencingToken(deployment, group.ownershipName(), epoch, term);
+  }
 
-    /** Parses an annotation; empty if the text is not a fencing token. */
-    public static Optional<FencingToken> parse(String text) {
-        return FencingAnnotation.parse(text)
-                .map(
-                        parts ->
-                                new FencingToken(
-                                        parts.deployment(),
-                                        parts.group(),
-                                        parts.epoch(),
-                                        parts.term()));
-    }
+  /** Parses an annotation; empty if the text is not a fencing token. */
+  public static Optional<FencingToken> parse(String text) {
+    return FencingAnnotation.parse(text)
+        .map(
+            parts ->
+                new FencingToken(parts.deployment(), parts.group(), parts.epoch(), parts.term()));
+  }
 
-    public boolean sameGroup(FencingToken other) {
-        return deployment.equals(other.deployment) && group.equals(other.group);
-    }
+  public boolean sameGroup(FencingToken other) {
+    return deployment.equals(other.deployment) && group.equals(other.group);
+  }
 
-    public boolean isHigherThan(FencingToken other) {
-        return epoch > other.epoch || (epoch == other.epoch && term > other.term);
-    }
+  public boolean isHigherThan(FencingToken other) {
+    return epoch > other.epoch || (epoch == other.epoch && term > other.term);
+  }
 
-    @Override
-    public String toString() {
-        return new FencingAnnotation(deployment, group, epoch, term).toString();
-    }
+  @Override
+  public String toString() {
+    return new FencingAnnotation(deployment, group, epoch, term).toString();
+  }
 }

@@ -23,295 +23,279 @@ import java.util.Set;
  *     safe
  */
 public record Ownership(
-        Owner owner,
-        long epoch,
-        Optional<Lock> lock,
-        Optional<Instance> instance,
-        List<HistoryEntry> history,
-        Optional<DesiredPower> pendingState,
-        Set<String> notRecovered) {
+    Owner owner,
+    long epoch,
+    Optional<Lock> lock,
+    Optional<Instance> instance,
+    List<HistoryEntry> history,
+    Optional<DesiredPower> pendingState,
+    Set<String> notRecovered) {
 
-    static final int HISTORY_LIMIT = 200;
+  static final int HISTORY_LIMIT = 200;
 
-    public enum DesiredPower {
-        RUNNING,
-        STOPPED
+  public enum DesiredPower {
+    RUNNING,
+    STOPPED
+  }
+
+  /** The running Failover. While the lock is set, no other Failover may start. */
+  public record Lock(String uid, String failover) {}
+
+  /**
+   * One run of a control-plane process.
+   *
+   * @param id sorts after the ids of earlier runs
+   * @param term number of times that the acting instance of the group has changed
+   */
+  public record Instance(String id, long term) {}
+
+  /** A Failover that has run. Its name cannot be reused. */
+  public record HistoryEntry(String origin, String name, String uid) {
+
+    /** {@code <namespace>/<name>} of the Failover that the user created. */
+    public String displayName() {
+      return origin.substring(origin.indexOf('/') + 1) + "/" + name;
     }
+  }
 
-    /** The running Failover. While the lock is set, no other Failover may start. */
-    public record Lock(String uid, String failover) {}
+  public Ownership {
+    history = List.copyOf(history);
+    notRecovered = Set.copyOf(notRecovered);
+  }
 
-    /**
-     * One run of a control-plane process.
-     *
-     * @param id sorts after the ids of earlier runs
-     * @param term number of times that the acting instance of the group has changed
-     */
-    public record Instance(String id, long term) {}
+  public Ownership(
+      Owner owner,
+      long epoch,
+      Optional<Lock> lock,
+      Optional<Instance> instance,
+      List<HistoryEntry> history) {
+    this(owner, epoch, lock, instance, history, Optional.empty(), Set.of());
+  }
 
-    /** A Failover that has run. Its name cannot be reused. */
-    public record HistoryEntry(String origin, String name, String uid) {
+  /** The initial record of each group: no site owns it. */
+  public static Ownership unclaimed() {
+    return new Ownership(new Owner.Unclaimed(), 0, Optional.empty(), Optional.empty(), List.of());
+  }
 
-        /** {@code <namespace>/<name>} of the Failover that the user created. */
-        public String displayName() {
-            return origin.substring(origin.indexOf('/') + 1) + "/" + name;
-        }
-    }
+  /**
+   * Sets the first active site, after both sites were observed and VMs run on this cluster only.
+   */
+  public Ownership ownedBy(ClusterId cluster) {
+    return moveTo(new Owner.At(cluster), lock, history, Optional.empty(), Set.of());
+  }
 
-    public Ownership {
-        history = List.copyOf(history);
-        notRecovered = Set.copyOf(notRecovered);
-    }
+  /**
+   * Raises the epoch to the highest one in the VMs' fencing tokens. This is needed if the
+   * GroupOwnership was lost, because new tokens must be higher than the old ones.
+   */
+  public Ownership notBefore(long observed) {
+    return new Ownership(
+        owner, Math.max(epoch, observed), lock, instance, history, pendingState, notRecovered);
+  }
 
-    public Ownership(
-            Owner owner,
-            long epoch,
-            Optional<Lock> lock,
-            Optional<Instance> instance,
-            List<HistoryEntry> history) {
-        this(owner, epoch, lock, instance, history, Optional.empty(), Set.of());
-    }
+  /**
+   * The ProtectionGroup was deleted. The history stays: if a GitOps tool or a restore brings back
+   * the group together with an old Failover, that Failover must not run again.
+   */
+  public Ownership retired() {
+    return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of());
+  }
 
-    /** The initial record of each group: no site owns it. */
-    public static Ownership unclaimed() {
-        return new Ownership(
-                new Owner.Unclaimed(), 0, Optional.empty(), Optional.empty(), List.of());
-    }
+  /**
+   * Whether only the history is left. This is also true for a group that was recreated and has no
+   * active site yet.
+   */
+  public boolean isRetired() {
+    return owner instanceof Owner.Unclaimed && lock.isEmpty() && !history.isEmpty();
+  }
 
-    /**
-     * Sets the first active site, after both sites were observed and VMs run on this cluster only.
-     */
-    public Ownership ownedBy(ClusterId cluster) {
-        return moveTo(new Owner.At(cluster), lock, history, Optional.empty(), Set.of());
-    }
+  /** Close for a group whose VMs should run. */
+  public Ownership close(ClusterId from, ClusterId to, Lock by, HistoryEntry record) {
+    return close(from, to, by, record, DesiredPower.RUNNING);
+  }
 
-    /**
-     * Raises the epoch to the highest one in the VMs' fencing tokens. This is needed if the
-     * GroupOwnership was lost, because new tokens must be higher than the old ones.
-     */
-    public Ownership notBefore(long observed) {
-        return new Ownership(
-                owner,
-                Math.max(epoch, observed),
-                lock,
-                instance,
-                history,
-                pendingState,
-                notRecovered);
-    }
+  /**
+   * Close, which fences the source: from now on no VM of the group is started at either site.
+   *
+   * @param desired the group's current desired state; a pending one in {@code meant} takes
+   *     precedence
+   */
+  public Ownership close(
+      ClusterId from, ClusterId to, Lock by, HistoryEntry record, DesiredPower desired) {
+    return moveTo(
+        new Owner.Moving(from, to),
+        Optional.of(by),
+        with(record),
+        Optional.of(pendingState.orElse(desired)),
+        notRecovered);
+  }
 
-    /**
-     * The ProtectionGroup was deleted. The history stays: if a GitOps tool or a restore brings back
-     * the group together with an old Failover, that Failover must not run again.
-     */
-    public Ownership retired() {
-        return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of());
-    }
+  /** Gives the lock to an operation that does not change the active site. */
+  public Ownership lockedBy(Lock by, HistoryEntry record) {
+    return new Ownership(
+        owner,
+        epoch,
+        Optional.of(by),
+        instance,
+        with(record),
+        Optional.of(DesiredPower.RUNNING),
+        notRecovered);
+  }
 
-    /**
-     * Whether only the history is left. This is also true for a group that was recreated and has no
-     * active site yet.
-     */
-    public boolean isRetired() {
-        return owner instanceof Owner.Unclaimed && lock.isEmpty() && !history.isEmpty();
-    }
+  /**
+   * Close for VMs that an earlier failover did not recover. All other VMs keep running. The new
+   * epoch renews the fencing tokens, so that writes decided earlier fail.
+   *
+   * @param vms VMs to recover, including those that joined the group after it failed over
+   */
+  public Ownership recall(Lock by, HistoryEntry record, Set<String> vms) {
+    return moveTo(
+        owner,
+        Optional.of(by),
+        with(record),
+        Optional.of(DesiredPower.RUNNING),
+        withMoreNotRecovered(vms).notRecovered());
+  }
 
-    /** Close for a group whose VMs should run. */
-    public Ownership close(ClusterId from, ClusterId to, Lock by, HistoryEntry record) {
-        return close(from, to, by, record, DesiredPower.RUNNING);
-    }
+  /** Marks more VMs as not recovered: starting them at the active site is not known to be safe. */
+  public Ownership withMoreNotRecovered(Set<String> vms) {
+    Set<String> all = new HashSet<>(notRecovered);
+    all.addAll(vms);
+    return new Ownership(owner, epoch, lock, instance, history, pendingState, all);
+  }
 
-    /**
-     * Close, which fences the source: from now on no VM of the group is started at either site.
-     *
-     * @param desired the group's current desired state; a pending one in {@code meant} takes
-     *     precedence
-     */
-    public Ownership close(
-            ClusterId from, ClusterId to, Lock by, HistoryEntry record, DesiredPower desired) {
-        return moveTo(
-                new Owner.Moving(from, to),
-                Optional.of(by),
-                with(record),
-                Optional.of(pendingState.orElse(desired)),
-                notRecovered);
-    }
+  /** Grant for VMs that an earlier failover did not recover, once they are verified. */
+  public Ownership recalled(Set<String> vms) {
+    Set<String> still = new HashSet<>(notRecovered);
+    still.removeAll(vms);
+    return new Ownership(owner, epoch, lock, instance, history, pendingState, still);
+  }
 
-    /** Gives the lock to an operation that does not change the active site. */
-    public Ownership lockedBy(Lock by, HistoryEntry record) {
-        return new Ownership(
-                owner,
-                epoch,
-                Optional.of(by),
-                instance,
-                with(record),
-                Optional.of(DesiredPower.RUNNING),
-                notRecovered);
-    }
+  /** Grant for all VMs: to the target, or to the source in a rollback. */
+  public Ownership grant(ClusterId to) {
+    return grant(to, Set.of());
+  }
 
-    /**
-     * Close for VMs that an earlier failover did not recover. All other VMs keep running. The new
-     * epoch renews the fencing tokens, so that writes decided earlier fail.
-     *
-     * @param vms VMs to recover, including those that joined the group after it failed over
-     */
-    public Ownership recall(Lock by, HistoryEntry record, Set<String> vms) {
-        return moveTo(
-                owner,
-                Optional.of(by),
-                with(record),
-                Optional.of(DesiredPower.RUNNING),
-                withMoreNotRecovered(vms).notRecovered());
-    }
+  /**
+   * Grant, which transfers ownership: to the target after verification, or to the source in a
+   * rollback. A rollback restores the group's previous desired state.
+   *
+   * @param without VMs that were not verified and are not recovered. VMs that an earlier failover
+   *     did not recover may run again, because the group returns to the site that has their latest
+   *     data
+   */
+  public Ownership grant(ClusterId to, Set<String> without) {
+    boolean back = owner.home().filter(to::equals).isPresent();
+    return back
+        ? moveTo(new Owner.At(to), lock, history, pendingState, notRecovered)
+        : moveTo(new Owner.At(to), lock, history, Optional.of(DesiredPower.RUNNING), without);
+  }
 
-    /**
-     * Marks more VMs as not recovered: starting them at the active site is not known to be safe.
-     */
-    public Ownership withMoreNotRecovered(Set<String> vms) {
-        Set<String> all = new HashSet<>(notRecovered);
-        all.addAll(vms);
-        return new Ownership(owner, epoch, lock, instance, history, pendingState, all);
-    }
+  /** Release: the operation has ended. */
+  public Ownership release() {
+    return new Ownership(
+        owner, epoch, Optional.empty(), instance, history, pendingState, notRecovered);
+  }
 
-    /** Grant for VMs that an earlier failover did not recover, once they are verified. */
-    public Ownership recalled(Set<String> vms) {
-        Set<String> still = new HashSet<>(notRecovered);
-        still.removeAll(vms);
-        return new Ownership(owner, epoch, lock, instance, history, pendingState, still);
-    }
+  /** Clears the pending desired state, once the ProtectionGroup at the active site has it. */
+  public Ownership settled() {
+    return new Ownership(owner, epoch, lock, instance, history, Optional.empty(), notRecovered);
+  }
 
-    /** Grant for all VMs: to the target, or to the source in a rollback. */
-    public Ownership grant(ClusterId to) {
-        return grant(to, Set.of());
-    }
+  public boolean hasPendingState(DesiredPower what) {
+    return pendingState.filter(what::equals).isPresent();
+  }
 
-    /**
-     * Grant, which transfers ownership: to the target after verification, or to the source in a
-     * rollback. A rollback restores the group's previous desired state.
-     *
-     * @param without VMs that were not verified and are not recovered. VMs that an earlier failover
-     *     did not recover may run again, because the group returns to the site that has their
-     *     latest data
-     */
-    public Ownership grant(ClusterId to, Set<String> without) {
-        boolean back = owner.home().filter(to::equals).isPresent();
-        return back
-                ? moveTo(new Owner.At(to), lock, history, pendingState, notRecovered)
-                : moveTo(
-                        new Owner.At(to),
-                        lock,
-                        history,
-                        Optional.of(DesiredPower.RUNNING),
-                        without);
-    }
+  public Ownership takenBy(String instanceId) {
+    return new Ownership(
+        owner,
+        epoch,
+        lock,
+        Optional.of(new Instance(instanceId, term() + 1)),
+        history,
+        pendingState,
+        notRecovered);
+  }
 
-    /** Release: the operation has ended. */
-    public Ownership release() {
-        return new Ownership(
-                owner, epoch, Optional.empty(), instance, history, pendingState, notRecovered);
-    }
+  /**
+   * The record as if this site still owned the group, for evaluating VMs that were not recovered.
+   * It is never written.
+   */
+  public Ownership asIfOwnedBy(ClusterId home) {
+    return new Ownership(
+        new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of());
+  }
 
-    /** Clears the pending desired state, once the ProtectionGroup at the active site has it. */
-    public Ownership settled() {
-        return new Ownership(owner, epoch, lock, instance, history, Optional.empty(), notRecovered);
-    }
+  /** VMs that stay stopped at this cluster although the group may run there. */
+  public Set<String> notRecoveredAt(ClusterId cluster) {
+    return owner.home().filter(cluster::equals).isPresent() ? notRecovered : Set.of();
+  }
 
-    public boolean hasPendingState(DesiredPower what) {
-        return pendingState.filter(what::equals).isPresent();
-    }
+  public boolean actsFor(String instanceId) {
+    return instance.filter(i -> i.id().equals(instanceId)).isPresent();
+  }
 
-    public Ownership takenBy(String instanceId) {
-        return new Ownership(
-                owner,
-                epoch,
-                lock,
-                Optional.of(new Instance(instanceId, term() + 1)),
-                history,
-                pendingState,
-                notRecovered);
-    }
+  /**
+   * Whether an instance may act for the group. A later instance always replaces an earlier one,
+   * even if the earlier one wrote last: its last write may arrive after its successor began.
+   *
+   * <p>An earlier instance replaces a later one only if no other instance has taken the group since
+   * the earlier one began to run the deployment. That happens if Kafka has lost the count of terms.
+   * So an instance that was paused cannot take the group from its successor, and two instances
+   * cannot take it from each other forever.
+   *
+   * @param termAtBegin the group's term when the instance began to run the deployment; negative if
+   *     there was none
+   */
+  public boolean isLeftTo(String instanceId, long termAtBegin) {
+    return instance.isEmpty()
+        || instance.get().id().compareTo(instanceId) <= 0
+        || instance.get().term() == termAtBegin;
+  }
 
-    /**
-     * The record as if this site still owned the group, for evaluating VMs that were not recovered.
-     * It is never written.
-     */
-    public Ownership asIfOwnedBy(ClusterId home) {
-        return new Ownership(
-                new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of());
-    }
+  public boolean isLockedBy(String uid) {
+    return lock.filter(l -> l.uid().equals(uid)).isPresent();
+  }
 
-    /** VMs that stay stopped at this cluster although the group may run there. */
-    public Set<String> notRecoveredAt(ClusterId cluster) {
-        return owner.home().filter(cluster::equals).isPresent() ? notRecovered : Set.of();
-    }
+  /**
+   * The epoch in which this Failover closed the group; empty if the group is not closed, or if
+   * another Failover has the lock.
+   */
+  public Optional<Long> closedBy(String uid) {
+    return isLockedBy(uid) && owner instanceof Owner.Moving ? Optional.of(epoch) : Optional.empty();
+  }
 
-    public boolean actsFor(String instanceId) {
-        return instance.filter(i -> i.id().equals(instanceId)).isPresent();
-    }
+  /** The entry of the running Failover in the history. */
+  public Optional<HistoryEntry> locking() {
+    return lock.flatMap(
+        l -> history.stream().filter(past -> past.uid().equals(l.uid())).findFirst());
+  }
 
-    /**
-     * Whether an instance may act for the group. A later instance always replaces an earlier one,
-     * even if the earlier one wrote last: its last write may arrive after its successor began.
-     *
-     * <p>An earlier instance replaces a later one only if no other instance has taken the group
-     * since the earlier one began to run the deployment. That happens if Kafka has lost the count
-     * of terms. So an instance that was paused cannot take the group from its successor, and two
-     * instances cannot take it from each other forever.
-     *
-     * @param termAtBegin the group's term when the instance began to run the deployment; negative
-     *     if there was none
-     */
-    public boolean isLeftTo(String instanceId, long termAtBegin) {
-        return instance.isEmpty()
-                || instance.get().id().compareTo(instanceId) <= 0
-                || instance.get().term() == termAtBegin;
-    }
+  /** Whether this Failover has taken the lock before: each Failover may do that only once. */
+  public boolean hasRun(String uid) {
+    return history.stream().anyMatch(past -> past.uid().equals(uid));
+  }
 
-    public boolean isLockedBy(String uid) {
-        return lock.filter(l -> l.uid().equals(uid)).isPresent();
-    }
+  public long term() {
+    return instance.map(Instance::term).orElse(0L);
+  }
 
-    /**
-     * The epoch in which this Failover closed the group; empty if the group is not closed, or if
-     * another Failover has the lock.
-     */
-    public Optional<Long> closedBy(String uid) {
-        return isLockedBy(uid) && owner instanceof Owner.Moving
-                ? Optional.of(epoch)
-                : Optional.empty();
-    }
+  public FencingToken fencingToken(String deployment, GroupId group) {
+    return FencingToken.of(deployment, group, epoch, term());
+  }
 
-    /** The entry of the running Failover in the history. */
-    public Optional<HistoryEntry> locking() {
-        return lock.flatMap(
-                l -> history.stream().filter(past -> past.uid().equals(l.uid())).findFirst());
-    }
+  private List<HistoryEntry> with(HistoryEntry record) {
+    List<HistoryEntry> longer = new ArrayList<>(history);
+    longer.add(record);
+    return longer.subList(Math.max(0, longer.size() - HISTORY_LIMIT), longer.size());
+  }
 
-    /** Whether this Failover has taken the lock before: each Failover may do that only once. */
-    public boolean hasRun(String uid) {
-        return history.stream().anyMatch(past -> past.uid().equals(uid));
-    }
-
-    public long term() {
-        return instance.map(Instance::term).orElse(0L);
-    }
-
-    public FencingToken fencingToken(String deployment, GroupId group) {
-        return FencingToken.of(deployment, group, epoch, term());
-    }
-
-    private List<HistoryEntry> with(HistoryEntry record) {
-        List<HistoryEntry> longer = new ArrayList<>(history);
-        longer.add(record);
-        return longer.subList(Math.max(0, longer.size() - HISTORY_LIMIT), longer.size());
-    }
-
-    private Ownership moveTo(
-            Owner next,
-            Optional<Lock> by,
-            List<HistoryEntry> past,
-            Optional<DesiredPower> desired,
-            Set<String> without) {
-        return new Ownership(next, epoch + 1, by, instance, past, desired, without);
-    }
+  private Ownership moveTo(
+      Owner next,
+      Optional<Lock> by,
+      List<HistoryEntry> past,
+      Optional<DesiredPower> desired,
+      Set<String> without) {
+    return new Ownership(next, epoch + 1, by, instance, past, desired, without);
+  }
 }

@@ -14,57 +14,52 @@ import java.util.Set;
  */
 public final class Attendance {
 
-    /** How often an unfinished run must be reconciled. */
-    public static final Duration INTERVAL = Duration.ofMinutes(1);
+  /** How often an unfinished run must be reconciled. */
+  public static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    private static final Duration MAX_GAP = Duration.ofMinutes(5);
-    private static final Set<Phase> ENDING = Set.of(Phase.ROLLING_BACK, Phase.CLEANING_UP);
+  private static final Duration MAX_GAP = Duration.ofMinutes(5);
+  private static final Set<Phase> ENDING = Set.of(Phase.ROLLING_BACK, Phase.CLEANING_UP);
 
-    static Instant heartbeat(Run run, Instant now) {
-        Instant last = run.status().heartbeatAt();
-        return last != null && now.isBefore(last.plus(INTERVAL)) ? last : now;
+  static Instant heartbeat(Run run, Instant now) {
+    Instant last = run.status().heartbeatAt();
+    return last != null && now.isBefore(last.plus(INTERVAL)) ? last : now;
+  }
+
+  /** Marks the step that a Confirm must name. A run that has changed nothing just ends. */
+  static void check(RunDraft draft) {
+    Instant last = draft.run.status().heartbeatAt();
+    if (last == null
+        || draft.now.isBefore(last.plus(MAX_GAP))
+        || draft.needsConfirmation
+        || draft.failure != null
+        || ENDING.contains(draft.phase())) {
+      return;
     }
-
-    /** Marks the step that a Confirm must name. A run that has changed nothing just ends. */
-    static void check(RunDraft draft) {
-        Instant last = draft.run.status().heartbeatAt();
-        if (last == null
-                || draft.now.isBefore(last.plus(MAX_GAP))
-                || draft.needsConfirmation
-                || draft.failure != null
-                || ENDING.contains(draft.phase())) {
-            return;
-        }
-        String gap =
-                "no control plane attended to the run after %s, so it may have been restored from a backup"
-                        .formatted(last);
-        Optional<Step> next =
-                draft.steps().stream().filter(step -> !RunDraft.isDone(step)).findFirst();
-        if (draft.phase() == Phase.CHECKING || draft.run.isTest()) {
-            draft.abort(gap);
-        } else if (next.isPresent()) {
-            draft.needsConfirmation = true;
-            draft.edit(next.get(), edit -> edit.paused = true);
-            draft.warn(gap);
-            draft.ask(
-                    "%s, and later steps may have run already. Check the service, then cancel or confirm the run%s"
-                            .formatted(
-                                    gap,
-                                    draft.force == null
-                                            ? ""
-                                            : ". A confirmation also renews force"),
-                    next.get(),
-                    "Confirm");
-        }
+    String gap =
+        "no control plane attended to the run after %s, so it may have been restored from a backup"
+            .formatted(last);
+    Optional<Step> next = draft.steps().stream().filter(step -> !RunDraft.isDone(step)).findFirst();
+    if (draft.phase() == Phase.CHECKING || draft.run.isTest()) {
+      draft.abort(gap);
+    } else if (next.isPresent()) {
+      draft.needsConfirmation = true;
+      draft.edit(next.get(), edit -> edit.paused = true);
+      draft.warn(gap);
+      draft.ask(
+          "%s, and later steps may have run already. Check the service, then cancel or confirm the run%s"
+              .formatted(gap, draft.force == null ? "" : ". A confirmation also renews force"),
+          next.get(),
+          "Confirm");
     }
+  }
 
-    /** Removes the mark. A step that has failed still waits for its own decision. */
-    static void resume(RunDraft draft) {
-        draft.needsConfirmation = false;
-        draft.steps().stream()
-                .filter(step -> !RunDraft.hasFailed(step))
-                .forEach(step -> draft.edit(step, edit -> edit.paused = false));
-    }
+  /** Removes the mark. A step that has failed still waits for its own decision. */
+  static void resume(RunDraft draft) {
+    draft.needsConfirmation = false;
+    draft.steps().stream()
+        .filter(step -> !RunDraft.hasFailed(step))
+        .forEach(step -> draft.edit(step, edit -> edit.paused = false));
+  }
 
-    private Attendance() {}
+  private Attendance() {}
 }

@@ -22,128 +22,127 @@ import java.util.Optional;
 /** What a run reads from one of its Failovers. */
 public record ChildFailover(CustomResourceFact fact) {
 
-    /**
-     * An attempt that is rolled back before its Failover exists still gets one, already cancelled.
-     * It takes the name, so that a paused instance cannot stop the group after the run has ended.
-     */
-    static RunEffect create(RunDraft draft, Step step, boolean hold) {
-        Run run = draft.run;
-        GroupId group = GroupId.parse(step.name());
-        String reason =
-                "RecoveryRun "
-                        + run.name()
-                        + (run.spec().reason() == null ? "" : ": " + run.spec().reason());
-        FailoverSpec spec =
-                FailoverSpecBuilder.builder()
-                        .protectionGroup(group.name())
-                        .protectionGroupNamespace(group.namespace())
-                        .targetCluster(run.target().name())
-                        .failoverType(run.type())
-                        .force(run.isForced(group) && draft.force != Force.LAPSED)
-                        .reason(reason)
-                        .dryRun(step.attempt() == 0)
-                        .cancel(step.state() == StepState.ROLLING_BACK)
-                        .partial(Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null)
-                        .hold(hold ? true : null)
-                        .build();
-        return new RunEffect.CreateFailover(
-                Objects.requireNonNull(step.child()), spec, run.childAnnotations(draft.decisions));
-    }
+  /**
+   * An attempt that is rolled back before its Failover exists still gets one, already cancelled. It
+   * takes the name, so that a paused instance cannot stop the group after the run has ended.
+   */
+  static RunEffect create(RunDraft draft, Step step, boolean hold) {
+    Run run = draft.run;
+    GroupId group = GroupId.parse(step.name());
+    String reason =
+        "RecoveryRun "
+            + run.name()
+            + (run.spec().reason() == null ? "" : ": " + run.spec().reason());
+    FailoverSpec spec =
+        FailoverSpecBuilder.builder()
+            .protectionGroup(group.name())
+            .protectionGroupNamespace(group.namespace())
+            .targetCluster(run.target().name())
+            .failoverType(run.type())
+            .force(run.isForced(group) && draft.force != Force.LAPSED)
+            .reason(reason)
+            .dryRun(step.attempt() == 0)
+            .cancel(step.state() == StepState.ROLLING_BACK)
+            .partial(Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null)
+            .hold(hold ? true : null)
+            .build();
+    return new RunEffect.CreateFailover(
+        Objects.requireNonNull(step.child()), spec, run.childAnnotations(draft.decisions));
+  }
 
-    String uid() {
-        return fact.meta().uid();
-    }
+  String uid() {
+    return fact.meta().uid();
+  }
 
-    boolean belongsTo(Run run) {
-        return run.meta().uid().equals(fact.meta().annotations().get(ApiGroups.RUN_UID));
-    }
+  boolean belongsTo(Run run) {
+    return run.meta().uid().equals(fact.meta().annotations().get(ApiGroups.RUN_UID));
+  }
 
-    boolean hasHold() {
-        return fact.spec().path("hold").asBoolean();
-    }
+  boolean hasHold() {
+    return fact.spec().path("hold").asBoolean();
+  }
 
-    boolean isCancelled() {
-        return fact.meta().deleting() || fact.spec().path("cancel").asBoolean();
-    }
+  boolean isCancelled() {
+    return fact.meta().deleting() || fact.spec().path("cancel").asBoolean();
+  }
 
-    /** Whether the group is stopped and verified, and stays so. */
-    public boolean isHeld() {
-        return is("Held") && !isCancelled();
-    }
+  /** Whether the group is stopped and verified, and stays so. */
+  public boolean isHeld() {
+    return is("Held") && !isCancelled();
+  }
 
-    boolean isGranted() {
-        return is("Granted");
-    }
+  boolean isGranted() {
+    return is("Granted");
+  }
 
-    boolean isRollingBack() {
-        return fact.status().path("step").asText().equals(FailoverStep.ROLLING_BACK.value());
-    }
+  boolean isRollingBack() {
+    return fact.status().path("step").asText().equals(FailoverStep.ROLLING_BACK.value());
+  }
 
-    /** When it began to roll back, if its VMs had not all stopped by then. */
-    Optional<Instant> abandonedStopAt() {
-        JsonNode since = fact.status().at("/operation/stepSince");
-        return isRollingBack()
-                        && since.isTextual()
-                        && !fact.status().path("durations").has(FailoverStep.PROVING.value())
-                ? Optional.of(Instant.parse(since.asText()))
-                : Optional.empty();
-    }
+  /** When it began to roll back, if its VMs had not all stopped by then. */
+  Optional<Instant> abandonedStopAt() {
+    JsonNode since = fact.status().at("/operation/stepSince");
+    return isRollingBack()
+            && since.isTextual()
+            && !fact.status().path("durations").has(FailoverStep.PROVING.value())
+        ? Optional.of(Instant.parse(since.asText()))
+        : Optional.empty();
+  }
 
-    /** The VMs that it waits for, in parentheses; empty if it names none. */
-    String holdup() {
-        List<String> vms =
-                fact.status()
-                        .path("virtualMachines")
-                        .valueStream()
-                        .filter(vm -> !vm.path("state").asText().equals("Running"))
-                        .map(vm -> vm.path("name").asText())
-                        .toList();
-        return vms.isEmpty() ? "" : " (not running yet: " + Lists.first(vms, ", ") + ")";
-    }
+  /** The VMs that it waits for, in parentheses; empty if it names none. */
+  String holdup() {
+    List<String> vms =
+        fact.status()
+            .path("virtualMachines")
+            .valueStream()
+            .filter(vm -> !vm.path("state").asText().equals("Running"))
+            .map(vm -> vm.path("name").asText())
+            .toList();
+    return vms.isEmpty() ? "" : " (not running yet: " + Lists.first(vms, ", ") + ")";
+  }
 
-    boolean hasEnded() {
-        return RequestPolicy.hasEnded(fact);
-    }
+  boolean hasEnded() {
+    return RequestPolicy.hasEnded(fact);
+  }
 
-    /** Whether all VMs run at the target, or would after a dry run. */
-    boolean hasSucceeded() {
-        JsonNode operation = fact.status().path("operation");
-        return fact.status().path("state").asText().equals("Completed")
-                ? operation.path("leftBehind").isEmpty()
-                : operation.path("refusalReason").asText().equals("AlreadyThere");
-    }
+  /** Whether all VMs run at the target, or would after a dry run. */
+  boolean hasSucceeded() {
+    JsonNode operation = fact.status().path("operation");
+    return fact.status().path("state").asText().equals("Completed")
+        ? operation.path("leftBehind").isEmpty()
+        : operation.path("refusalReason").asText().equals("AlreadyThere");
+  }
 
-    /**
-     * Records the evidence. A retry that only starts VMs must not hide an earlier loss or override.
-     */
-    void record(StepEdit step) {
-        FailoverStatus status = ResourceJson.read("status", fact.status(), FailoverStatus.class);
-        if (status.dataLoss() != null
-                && (step.dataLoss == null || step.dataLoss.equals("NoLoss"))) {
-            step.dataLoss = status.dataLoss().verdict();
-            step.dataLossDetail = DataLossText.of(status);
-        }
-        step.rule = fact.status().at("/operation/rule").asText(step.rule);
-        condition("SafetyOverridden")
-                .ifPresent(found -> step.overrides = found.path("message").asText());
+  /**
+   * Records the evidence. A retry that only starts VMs must not hide an earlier loss or override.
+   */
+  void record(StepEdit step) {
+    FailoverStatus status = ResourceJson.read("status", fact.status(), FailoverStatus.class);
+    if (status.dataLoss() != null && (step.dataLoss == null || step.dataLoss.equals("NoLoss"))) {
+      step.dataLoss = status.dataLoss().verdict();
+      step.dataLossDetail = DataLossText.of(status);
     }
+    step.rule = fact.status().at("/operation/rule").asText(step.rule);
+    condition("SafetyOverridden")
+        .ifPresent(found -> step.overrides = found.path("message").asText());
+  }
 
-    String message() {
-        return fact.status().path("message").asText();
-    }
+  String message() {
+    return fact.status().path("message").asText();
+  }
 
-    private boolean is(String condition) {
-        return condition(condition).isPresent();
-    }
+  private boolean is(String condition) {
+    return condition(condition).isPresent();
+  }
 
-    private Optional<JsonNode> condition(String condition) {
-        return fact.status()
-                .path("conditions")
-                .valueStream()
-                .filter(
-                        c ->
-                                c.path("type").asText().equals(condition)
-                                        && c.path("status").asText().equals("True"))
-                .findFirst();
-    }
+  private Optional<JsonNode> condition(String condition) {
+    return fact.status()
+        .path("conditions")
+        .valueStream()
+        .filter(
+            c ->
+                c.path("type").asText().equals(condition)
+                    && c.path("status").asText().equals("True"))
+        .findFirst();
+  }
 }

@@ -21,106 +21,101 @@ import java.util.function.Predicate;
  * @param namespaces why a namespace cannot be used, by its name
  */
 public record HookChecks(
-        Map<At, String> objections,
-        Function<SiteObjectName, Optional<GroupId>> groupOf,
-        Map<String, String> namespaces) {
+    Map<At, String> objections,
+    Function<SiteObjectName, Optional<GroupId>> groupOf,
+    Map<String, String> namespaces) {
 
-    public record At(ClusterId site, String step) {}
+  public record At(ClusterId site, String step) {}
 
-    /** The namespaces in which a plan looks for groups or VMs, by field. */
-    public static Map<String, List<String>> namespacesOf(RecoveryPlanSpec plan) {
-        Map<String, List<String>> named = new LinkedHashMap<>();
-        for (int i = 0; i < plan.stages().size(); i++) {
-            RecoveryPlanSpec.Selector selector = plan.stages().get(i).selector();
-            if (selector != null) {
-                named.put(
-                        "spec.stages[%d].selector.namespaces".formatted(i), selector.namespaces());
-            }
-        }
-        if (plan.suspend() != null) {
-            named.put("spec.suspend.namespaces", plan.suspend().namespaces());
-        }
-        return named;
+  /** The namespaces in which a plan looks for groups or VMs, by field. */
+  public static Map<String, List<String>> namespacesOf(RecoveryPlanSpec plan) {
+    Map<String, List<String>> named = new LinkedHashMap<>();
+    for (int i = 0; i < plan.stages().size(); i++) {
+      RecoveryPlanSpec.Selector selector = plan.stages().get(i).selector();
+      if (selector != null) {
+        named.put("spec.stages[%d].selector.namespaces".formatted(i), selector.namespaces());
+      }
     }
-
-    /** Nothing is found in a wrong namespace, which would go unnoticed until a recovery. */
-    List<String> namespaceProblems(RecoveryPlanSpec plan) {
-        List<String> problems = new ArrayList<>();
-        namespacesOf(plan)
-                .forEach(
-                        (field, names) -> {
-                            for (String name : names) {
-                                if (namespaces.containsKey(name)) {
-                                    problems.add(
-                                            "%s: namespace %s %s. Correct the name, or remove it"
-                                                    .formatted(field, name, namespaces.get(name)));
-                                }
-                            }
-                        });
-        return problems;
+    if (plan.suspend() != null) {
+      named.put("spec.suspend.namespaces", plan.suspend().namespaces());
     }
+    return named;
+  }
 
-    public boolean havePassed() {
-        return objections.isEmpty() && namespaces.isEmpty();
-    }
+  /** Nothing is found in a wrong namespace, which would go unnoticed until a recovery. */
+  List<String> namespaceProblems(RecoveryPlanSpec plan) {
+    List<String> problems = new ArrayList<>();
+    namespacesOf(plan)
+        .forEach(
+            (field, names) -> {
+              for (String name : names) {
+                if (namespaces.containsKey(name)) {
+                  problems.add(
+                      "%s: namespace %s %s. Correct the name, or remove it"
+                          .formatted(field, name, namespaces.get(name)));
+                }
+              }
+            });
+    return problems;
+  }
 
-    /** The problems of the hooks that any run of a plan may start, each with its field and fix. */
-    public List<String> problems(
-            RecoveryPlanSpec plan, RecoveryPlanSpec resolved, Inventory inventory) {
-        return inventory.sites().stream()
-                .flatMap(
-                        target ->
-                                problems(
-                                        plan,
-                                        resolved,
-                                        target,
-                                        inventory,
-                                        step -> PlanResolver.isFor(step, target, inventory))
-                                        .stream())
-                .distinct()
-                .toList();
-    }
+  public boolean havePassed() {
+    return objections.isEmpty() && namespaces.isEmpty();
+  }
 
-    List<String> problems(
-            RecoveryPlanSpec plan,
-            RecoveryPlanSpec resolved,
-            ClusterId target,
-            Inventory inventory,
-            Predicate<Step> applies) {
-        return Hook.of(plan).stream()
-                .filter(hook -> applies.test(hook.step()))
-                .flatMap(
-                        hook ->
-                                objection(
-                                        hook.step(),
-                                        hook.atSource() ? inventory.otherThan(target) : target,
-                                        resolved)
-                                        .map(why -> hook.field() + ": " + why)
-                                        .stream())
-                .toList();
-    }
+  /** The problems of the hooks that any run of a plan may start, each with its field and fix. */
+  public List<String> problems(
+      RecoveryPlanSpec plan, RecoveryPlanSpec resolved, Inventory inventory) {
+    return inventory.sites().stream()
+        .flatMap(
+            target ->
+                problems(
+                    plan,
+                    resolved,
+                    target,
+                    inventory,
+                    step -> PlanResolver.isFor(step, target, inventory))
+                    .stream())
+        .distinct()
+        .toList();
+  }
 
-    /** A probe needs no consent, so it may only reach the plan's own VMs. */
-    public Optional<String> objection(Step hook, ClusterId site, RecoveryPlanSpec resolved) {
-        if (hook.probe() == null) {
-            return Optional.ofNullable(objections.get(new At(site, hook.name())));
-        }
-        SiteObjectName vm = Hook.object(hook);
-        boolean isMember =
-                groupOf.apply(vm)
-                        .map(group -> new GroupRef(group.namespace(), group.name()))
-                        .filter(
-                                group ->
-                                        resolved.stages().stream()
-                                                .anyMatch(
-                                                        stage ->
-                                                                stage.namedGroups()
-                                                                        .contains(group)))
-                        .isPresent();
-        return isMember
-                ? Optional.empty()
-                : Optional.of(
-                        "%s is not a VM of the plan's groups. Add its group, or correct the name"
-                                .formatted(vm));
+  List<String> problems(
+      RecoveryPlanSpec plan,
+      RecoveryPlanSpec resolved,
+      ClusterId target,
+      Inventory inventory,
+      Predicate<Step> applies) {
+    return Hook.of(plan).stream()
+        .filter(hook -> applies.test(hook.step()))
+        .flatMap(
+            hook ->
+                objection(
+                    hook.step(), hook.atSource() ? inventory.otherThan(target) : target, resolved)
+                    .map(why -> hook.field() + ": " + why)
+                    .stream())
+        .toList();
+  }
+
+  /** A probe needs no consent, so it may only reach the plan's own VMs. */
+  public Optional<String> objection(Step hook, ClusterId site, RecoveryPlanSpec resolved) {
+    if (hook.probe() == null) {
+      return Optional.ofNullable(objections.get(new At(site, hook.name())));
     }
+    SiteObjectName vm = Hook.object(hook);
+    boolean isMember =
+        groupOf
+            .apply(vm)
+            .map(group -> new GroupRef(group.namespace(), group.name()))
+            .filter(
+                group ->
+                    resolved.stages().stream()
+                        .anyMatch(stage -> stage.namedGroups().contains(group)))
+            .isPresent();
+    return isMember
+        ? Optional.empty()
+        : Optional.of(
+            "%s is not a VM of the plan's groups. Add its group, or correct the name"
+                .formatted(vm));
+  }
 }

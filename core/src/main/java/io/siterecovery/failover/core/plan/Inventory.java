@@ -18,38 +18,38 @@ import java.util.function.Function;
  * @param bothSites whether both sites are listed, so that no group is known only from its copy
  */
 public record Inventory(
-        List<Group> groups,
-        boolean complete,
-        List<ClusterId> sites,
-        Function<String, Optional<ClusterId>> siteOf,
-        boolean bothSites) {
+    List<Group> groups,
+    boolean complete,
+    List<ClusterId> sites,
+    Function<String, Optional<ClusterId>> siteOf,
+    boolean bothSites) {
 
-    public Inventory(
-            List<Group> groups,
-            boolean complete,
-            List<ClusterId> sites,
-            Function<String, Optional<ClusterId>> siteOf) {
-        this(groups, complete, sites, siteOf, complete);
-    }
+  public Inventory(
+      List<Group> groups,
+      boolean complete,
+      List<ClusterId> sites,
+      Function<String, Optional<ClusterId>> siteOf) {
+    this(groups, complete, sites, siteOf, complete);
+  }
 
-    /**
-     * @param sites where the group has VMs: its active site, and the one with VMs that were not
-     *     recovered
-     * @param blocker why the group is not ready
-     */
-    public record Group(
-            GroupId id,
-            Map<String, String> labels,
-            int priority,
-            Set<ClusterId> sites,
-            Optional<Finding> blocker) {}
+  /**
+   * @param sites where the group has VMs: its active site, and the one with VMs that were not
+   *     recovered
+   * @param blocker why the group is not ready
+   */
+  public record Group(
+      GroupId id,
+      Map<String, String> labels,
+      int priority,
+      Set<ClusterId> sites,
+      Optional<Finding> blocker) {}
 
-    ClusterId otherThan(ClusterId site) {
-        return sites.stream().filter(other -> !other.equals(site)).findFirst().orElseThrow();
-    }
+  ClusterId otherThan(ClusterId site) {
+    return sites.stream().filter(other -> !other.equals(site)).findFirst().orElseThrow();
+  }
 
-    String unknownSite(String field, String name) {
-        return "%s: the deployment has no cluster \"%s\". Use %s, %s, primary or dr"
-                .formatted(field, UserText.line(name), sites.getFirst(), sites.getLast());
-    }
+  String unknownSite(String field, String name) {
+    return "%s: the deployment has no cluster \"%s\". Use %s, %s, primary or dr"
+        .formatted(field, UserText.line(name), sites.getFirst(), sites.getLast());
+  }
 }

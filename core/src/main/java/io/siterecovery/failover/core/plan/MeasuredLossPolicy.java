@@ -20,47 +20,46 @@ import java.util.Optional;
  */
 public final class MeasuredLossPolicy {
 
-    public static boolean isMeasured(CustomResourceFact failover) {
-        return failover.status().path("dataLoss").has("measuredAt");
-    }
+  public static boolean isMeasured(CustomResourceFact failover) {
+    return failover.status().path("dataLoss").has("measuredAt");
+  }
 
-    /**
-     * The run's next status; empty if there is nothing to add.
-     *
-     * @param measured the Failovers whose loss is measured, by UID
-     */
-    public static Optional<RecoveryRunStatus> next(
-            RecoveryRunStatus run, Map<String, CustomResourceFact> measured) {
-        if (run.state() == null || run.outcomes() == null) {
-            return Optional.empty();
-        }
-        List<MeasuredLoss> known = Objects.requireNonNullElse(run.measuredLosses(), List.of());
-        List<MeasuredLoss> losses = new ArrayList<>(known);
-        run.outcomes().stream()
-                .map(GroupOutcome::lossyFailovers)
-                .filter(Objects::nonNull)
-                .flatMap(List::stream)
-                .filter(uid -> known.stream().noneMatch(loss -> loss.failoverUid().equals(uid)))
-                .map(measured::get)
-                .filter(Objects::nonNull)
-                .limit(Math.max(0, RecoveryRunStatus.MAX_MEASURED_LOSSES - known.size()))
-                .forEach(failover -> losses.add(loss(failover)));
-        if (losses.size() == known.size()) {
-            return Optional.empty();
-        }
-        ObjectNode status = ResourceJson.write(run);
-        status.set("measuredLosses", ResourceJson.mapper().valueToTree(losses));
-        return Optional.of(ResourceJson.read("status", status, RecoveryRunStatus.class));
+  /**
+   * The run's next status; empty if there is nothing to add.
+   *
+   * @param measured the Failovers whose loss is measured, by UID
+   */
+  public static Optional<RecoveryRunStatus> next(
+      RecoveryRunStatus run, Map<String, CustomResourceFact> measured) {
+    if (run.state() == null || run.outcomes() == null) {
+      return Optional.empty();
     }
-
-    private static MeasuredLoss loss(CustomResourceFact failover) {
-        FailoverStatus status =
-                ResourceJson.read("status", failover.status(), FailoverStatus.class);
-        return new MeasuredLoss(
-                failover.meta().uid(),
-                Objects.requireNonNull(status.dataLoss()).verdict(),
-                StepEdit.shortened(DataLossText.of(status)));
+    List<MeasuredLoss> known = Objects.requireNonNullElse(run.measuredLosses(), List.of());
+    List<MeasuredLoss> losses = new ArrayList<>(known);
+    run.outcomes().stream()
+        .map(GroupOutcome::lossyFailovers)
+        .filter(Objects::nonNull)
+        .flatMap(List::stream)
+        .filter(uid -> known.stream().noneMatch(loss -> loss.failoverUid().equals(uid)))
+        .map(measured::get)
+        .filter(Objects::nonNull)
+        .limit(Math.max(0, RecoveryRunStatus.MAX_MEASURED_LOSSES - known.size()))
+        .forEach(failover -> losses.add(loss(failover)));
+    if (losses.size() == known.size()) {
+      return Optional.empty();
     }
+    ObjectNode status = ResourceJson.write(run);
+    status.set("measuredLosses", ResourceJson.mapper().valueToTree(losses));
+    return Optional.of(ResourceJson.read("status", status, RecoveryRunStatus.class));
+  }
 
-    private MeasuredLossPolicy() {}
+  private static MeasuredLoss loss(CustomResourceFact failover) {
+    FailoverStatus status = ResourceJson.read("status", failover.status(), FailoverStatus.class);
+    return new MeasuredLoss(
+        failover.meta().uid(),
+        Objects.requireNonNull(status.dataLoss()).verdict(),
+        StepEdit.shortened(DataLossText.of(status)));
+  }
+
+  private MeasuredLossPolicy() {}
 }

@@ -17,58 +17,59 @@ import java.util.stream.Collectors;
  */
 record PlanSubset(RunDraft draft, HookChecks hooks) {
 
-    RecoveryPlanSpec of(RecoveryPlanSpec plan) {
-        if (draft.run.spec().groups() == null) {
-            return plan;
-        }
-        Set<String> listed =
-                draft.run.listed().stream()
-                        .map(group -> Run.idOf(group).toString())
-                        .collect(Collectors.toSet());
-        List<String> omitted =
-                plan.stages().stream()
-                        .flatMap(stage -> stage.namedGroups().stream())
-                        .map(RunDraft::stepName)
-                        .filter(group -> !listed.contains(group))
-                        .toList();
-        if (!omitted.isEmpty()) {
-            draft.warn(
-                    "the run does not include these groups of the plan, or their probes: "
-                            + Lists.first(omitted, ", "));
-        }
-        return RecoveryPlanSpecBuilder.builder()
-                .stages(plan.stages().stream().map(stage -> without(omitted, stage)).toList())
-                .rtoSeconds(plan.rtoSeconds())
-                .suspend(plan.suspend())
-                .beforeStop(without(omitted, plan.stepsBeforeStop()))
-                .verify(without(omitted, plan.stepsToVerify()))
-                .afterRollback(without(omitted, plan.stepsAfterRollback()))
-                .build();
+  RecoveryPlanSpec of(RecoveryPlanSpec plan) {
+    if (draft.run.spec().groups() == null) {
+      return plan;
     }
+    Set<String> listed =
+        draft.run.listed().stream()
+            .map(group -> Run.idOf(group).toString())
+            .collect(Collectors.toSet());
+    List<String> omitted =
+        plan.stages().stream()
+            .flatMap(stage -> stage.namedGroups().stream())
+            .map(RunDraft::stepName)
+            .filter(group -> !listed.contains(group))
+            .toList();
+    if (!omitted.isEmpty()) {
+      draft.warn(
+          "the run does not include these groups of the plan, or their probes: "
+              + Lists.first(omitted, ", "));
+    }
+    return RecoveryPlanSpecBuilder.builder()
+        .stages(plan.stages().stream().map(stage -> without(omitted, stage)).toList())
+        .rtoSeconds(plan.rtoSeconds())
+        .suspend(plan.suspend())
+        .beforeStop(without(omitted, plan.stepsBeforeStop()))
+        .verify(without(omitted, plan.stepsToVerify()))
+        .afterRollback(without(omitted, plan.stepsAfterRollback()))
+        .build();
+  }
 
-    private Stage without(List<String> omitted, Stage stage) {
-        List<GroupRef> groups =
-                stage.namedGroups().stream()
-                        .filter(group -> !omitted.contains(RunDraft.stepName(group)))
-                        .toList();
-        return RecoveryPlanSpecStageBuilder.builder()
-                .name(stage.name())
-                .groups(groups)
-                .before(without(omitted, stage.stepsBefore()))
-                .after(without(omitted, stage.stepsAfter()))
-                .onFailure(stage.onFailure())
-                .build();
-    }
+  private Stage without(List<String> omitted, Stage stage) {
+    List<GroupRef> groups =
+        stage.namedGroups().stream()
+            .filter(group -> !omitted.contains(RunDraft.stepName(group)))
+            .toList();
+    return RecoveryPlanSpecStageBuilder.builder()
+        .name(stage.name())
+        .groups(groups)
+        .before(without(omitted, stage.stepsBefore()))
+        .after(without(omitted, stage.stepsAfter()))
+        .onFailure(stage.onFailure())
+        .build();
+  }
 
-    private List<Step> without(List<String> omitted, List<Step> steps) {
-        return steps.stream().filter(step -> !probes(step, omitted)).toList();
-    }
+  private List<Step> without(List<String> omitted, List<Step> steps) {
+    return steps.stream().filter(step -> !probes(step, omitted)).toList();
+  }
 
-    private boolean probes(Step step, List<String> groups) {
-        return step.probe() != null
-                && hooks.groupOf()
-                        .apply(Hook.object(step))
-                        .filter(group -> groups.contains(group.toString()))
-                        .isPresent();
-    }
+  private boolean probes(Step step, List<String> groups) {
+    return step.probe() != null
+        && hooks
+            .groupOf()
+            .apply(Hook.object(step))
+            .filter(group -> groups.contains(group.toString()))
+            .isPresent();
+  }
 }

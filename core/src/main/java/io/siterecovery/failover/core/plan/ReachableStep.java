@@ -19,93 +19,86 @@ import java.util.function.Predicate;
  * comes after all groups have started, and never waits for a user.
  */
 record ReachableStep(RunDraft draft, RunObservation observed) {
-    /** No step of a plan can have this name, because theirs are lowercase. */
-    static final String NAME = ReachableCondition.TYPE;
+  /** No step of a plan can have this name, because theirs are lowercase. */
+  static final String NAME = ReachableCondition.TYPE;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    static boolean is(Step step) {
-        return step.name().equals(NAME);
+  static boolean is(Step step) {
+    return step.name().equals(NAME);
+  }
+
+  /**
+   * Returns whether the run may go on. Only a run with a group that has the condition gets this
+   * step.
+   */
+  boolean run() {
+    if (draft.run.isTest() || draft.find(NAME).filter(RunDraft::isDone).isPresent()) {
+
+      return true;
     }
-
-    /**
-     * Returns whether the run may go on. Only a run with a group that has the condition gets this
-     * step.
-     */
-    boolean run() {
-        if (draft.run.isTest() || draft.find(NAME).filter(RunDraft::isDone).isPresent()) {
-
-            return true;
-        }
-        Map<String, Reachability> groups = groups();
-        if (draft.find(NAME).isEmpty()) {
-            List<String> verify =
-                    draft.run.plan().stepsToVerify().stream()
-                            .map(RecoveryPlanSpec.Step::name)
-                            .toList();
-            if (groups.isEmpty()
-                    || verify.stream()
-                            .anyMatch(name -> draft.step(name).state() != StepState.PENDING)) {
-                return true;
-            }
-            draft.addBefore(NAME, verify);
-        }
-        if (draft.step(NAME).state() == StepState.PENDING) {
-            draft.begin(draft.step(NAME), StepState.RUNNING, draft.step(NAME).attempt() + 1, null);
-        }
-        Step step = draft.step(NAME);
-        String waiting =
-                describe(
-                        groups,
-                        reason ->
-                                reason != Reason.REACHABLE
-                                        && reason != Reason.DNS_NOT_SWITCHABLE
-                                        && reason != Reason.NOT_CHECKED);
-        String unchecked = describe(groups, Reason.NOT_CHECKED::equals);
-        if (draft.failure != null) {
-            draft.skip(step, "the run ended early");
-        } else if (waiting.isEmpty() && unchecked.isEmpty()) {
-            draft.finish(
-                    step, StepState.SUCCEEDED, "clients reach all groups on " + draft.run.target());
-        } else if (waiting.isEmpty()) {
-            draft.skip(step, "it cannot be checked: " + unchecked);
-        } else if (draft.now.isAfter(Objects.requireNonNull(step.startedAt()).plus(TIMEOUT))) {
-            draft.fail(
-                    step,
-                    false,
-                    "not reachable after %d minutes: %s".formatted(TIMEOUT.toMinutes(), waiting));
-        } else {
-            draft.edit(step, edit -> edit.message = waiting);
-        }
-        return RunDraft.isDone(draft.step(NAME));
+    Map<String, Reachability> groups = groups();
+    if (draft.find(NAME).isEmpty()) {
+      List<String> verify =
+          draft.run.plan().stepsToVerify().stream().map(RecoveryPlanSpec.Step::name).toList();
+      if (groups.isEmpty()
+          || verify.stream().anyMatch(name -> draft.step(name).state() != StepState.PENDING)) {
+        return true;
+      }
+      draft.addBefore(NAME, verify);
     }
-
-    /** Groups that were not recovered, or are meant to be stopped, have nothing to wait for. */
-    private Map<String, Reachability> groups() {
-        Map<String, Reachability> groups = new LinkedHashMap<>();
-        for (Step step : draft.groups()) {
-            RunObservation.GroupState state = observed.groups().apply(GroupId.parse(step.name()));
-            state.reachability()
-                    .filter(
-                            result ->
-                                    step.state() == StepState.SUCCEEDED
-                                            && state.isAt(draft.run.target())
-                                            && result.reason() != Reason.STOPPED)
-                    .ifPresent(result -> groups.put(step.name(), result));
-        }
-        return groups;
+    if (draft.step(NAME).state() == StepState.PENDING) {
+      draft.begin(draft.step(NAME), StepState.RUNNING, draft.step(NAME).attempt() + 1, null);
     }
-
-    private static String describe(Map<String, Reachability> groups, Predicate<Reason> which) {
-        return Lists.first(
-                groups.entrySet().stream()
-                        .filter(group -> which.test(group.getValue().reason()))
-                        .map(
-                                group ->
-                                        "%s (%s)"
-                                                .formatted(
-                                                        group.getKey(), group.getValue().message()))
-                        .toList(),
-                ", ");
+    Step step = draft.step(NAME);
+    String waiting =
+        describe(
+            groups,
+            reason ->
+                reason != Reason.REACHABLE
+                    && reason != Reason.DNS_NOT_SWITCHABLE
+                    && reason != Reason.NOT_CHECKED);
+    String unchecked = describe(groups, Reason.NOT_CHECKED::equals);
+    if (draft.failure != null) {
+      draft.skip(step, "the run ended early");
+    } else if (waiting.isEmpty() && unchecked.isEmpty()) {
+      draft.finish(step, StepState.SUCCEEDED, "clients reach all groups on " + draft.run.target());
+    } else if (waiting.isEmpty()) {
+      draft.skip(step, "it cannot be checked: " + unchecked);
+    } else if (draft.now.isAfter(Objects.requireNonNull(step.startedAt()).plus(TIMEOUT))) {
+      draft.fail(
+          step,
+          false,
+          "not reachable after %d minutes: %s".formatted(TIMEOUT.toMinutes(), waiting));
+    } else {
+      draft.edit(step, edit -> edit.message = waiting);
     }
+    return RunDraft.isDone(draft.step(NAME));
+  }
+
+  /** Groups that were not recovered, or are meant to be stopped, have nothing to wait for. */
+  private Map<String, Reachability> groups() {
+    Map<String, Reachability> groups = new LinkedHashMap<>();
+    for (Step step : draft.groups()) {
+      RunObservation.GroupState state = observed.groups().apply(GroupId.parse(step.name()));
+      state
+          .reachability()
+          .filter(
+              result ->
+                  step.state() == StepState.SUCCEEDED
+                      && state.isAt(draft.run.target())
+                      && result.reason() != Reason.STOPPED)
+          .ifPresent(result -> groups.put(step.name(), result));
+    }
+    return groups;
+  }
+
+  private static String describe(Map<String, Reachability> groups, Predicate<Reason> which) {
+    return Lists.first(
+        groups.entrySet().stream()
+            .filter(group -> which.test(group.getValue().reason()))
+            .map(group -> "%s (%s)".formatted(group.getKey(), group.getValue().message()))
+            .toList(),
+        ", ");
+  }
 }

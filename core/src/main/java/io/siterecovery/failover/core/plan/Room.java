@@ -14,27 +14,27 @@ import java.util.List;
  */
 public record Room(Nodes nodes, Usage usage, List<List<Demand>> stages) {
 
-    public static final Room EMPTY = new Room(Nodes.UNKNOWN, Usage.UNREAD, List.of());
+  public static final Room EMPTY = new Room(Nodes.UNKNOWN, Usage.UNREAD, List.of());
 
-    StartCheck check() {
-        return StartCheck.of(nodes, usage, stages);
-    }
+  StartCheck check() {
+    return StartCheck.of(nodes, usage, stages);
+  }
 
-    /** What keeps VMs from starting, with the next step; empty if nothing does. */
-    public List<String> problems() {
-        return problems(check().obstacles());
-    }
+  /** What keeps VMs from starting, with the next step; empty if nothing does. */
+  public List<String> problems() {
+    return problems(check().obstacles());
+  }
 
-    static List<String> problems(List<Obstacle> all) {
-        if (all.isEmpty()) {
-            return List.of();
-        }
-        String remedy = Obstacle.remedy(all);
-        return List.of(
-                "%s. %s%s"
-                        .formatted(
-                                Lists.first(Obstacle.describe(all, Obstacle::qualifiedName), "; "),
-                                Character.toUpperCase(remedy.charAt(0)),
-                                remedy.substring(1)));
+  static List<String> problems(List<Obstacle> all) {
+    if (all.isEmpty()) {
+      return List.of();
     }
+    String remedy = Obstacle.remedy(all);
+    return List.of(
+        "%s. %s%s"
+            .formatted(
+                Lists.first(Obstacle.describe(all, Obstacle::qualifiedName), "; "),
+                Character.toUpperCase(remedy.charAt(0)),
+                remedy.substring(1)));
+  }
 }

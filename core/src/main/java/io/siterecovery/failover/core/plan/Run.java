@@ -25,227 +25,224 @@ import java.util.stream.Stream;
 /** A RecoveryRun as it is stored. */
 public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRunStatus status) {
 
-    private static final int MAX_PREFIX = 200;
+  private static final int MAX_PREFIX = 200;
 
-    public static Run of(String name, CustomResourceFact fact) {
-        return new Run(
-                name,
-                fact.meta(),
-                ResourceJson.read("spec", fact.spec(), RecoveryRunSpec.class),
-                ResourceJson.read("status", fact.status(), RecoveryRunStatus.class));
-    }
+  public static Run of(String name, CustomResourceFact fact) {
+    return new Run(
+        name,
+        fact.meta(),
+        ResourceJson.read("spec", fact.spec(), RecoveryRunSpec.class),
+        ResourceJson.read("status", fact.status(), RecoveryRunStatus.class));
+  }
 
-    public Run with(RecoveryRunStatus next) {
-        return new Run(name, meta, spec, next);
-    }
+  public Run with(RecoveryRunStatus next) {
+    return new Run(name, meta, spec, next);
+  }
 
-    public String type() {
-        return Objects.requireNonNullElse(spec.type(), RecoveryRunSpec.PLANNED);
-    }
+  public String type() {
+    return Objects.requireNonNullElse(spec.type(), RecoveryRunSpec.PLANNED);
+  }
 
-    public boolean isEmergency() {
-        return type().equals(RecoveryRunSpec.EMERGENCY);
-    }
+  public boolean isEmergency() {
+    return type().equals(RecoveryRunSpec.EMERGENCY);
+  }
 
-    public boolean isTest() {
-        return type().equals(RecoveryRunSpec.TEST);
-    }
+  public boolean isTest() {
+    return type().equals(RecoveryRunSpec.TEST);
+  }
 
-    /** Whether it lists groups instead of naming a plan. {@link SitePolicy} decides such a run. */
-    public boolean isSiteRecovery() {
-        return spec.groups() != null && spec.plan() == null;
-    }
+  /** Whether it lists groups instead of naming a plan. {@link SitePolicy} decides such a run. */
+  public boolean isSiteRecovery() {
+    return spec.groups() != null && spec.plan() == null;
+  }
 
-    boolean isUnattended() {
-        return Boolean.TRUE.equals(spec.unattended());
-    }
+  boolean isUnattended() {
+    return Boolean.TRUE.equals(spec.unattended());
+  }
 
-    /** The entries of {@code spec.groups}; of several for one group, the first. */
-    List<RecoveryRunSpec.Group> listed() {
-        Set<GroupId> visited = new HashSet<>();
-        return Objects.requireNonNullElse(spec.groups(), List.<RecoveryRunSpec.Group>of()).stream()
-                .filter(group -> visited.add(idOf(group)))
-                .toList();
-    }
+  /** The entries of {@code spec.groups}; of several for one group, the first. */
+  List<RecoveryRunSpec.Group> listed() {
+    Set<GroupId> visited = new HashSet<>();
+    return Objects.requireNonNullElse(spec.groups(), List.<RecoveryRunSpec.Group>of()).stream()
+        .filter(group -> visited.add(idOf(group)))
+        .toList();
+  }
 
-    static GroupId idOf(RecoveryRunSpec.Group group) {
-        return new GroupId(group.namespace(), group.name());
-    }
+  static GroupId idOf(RecoveryRunSpec.Group group) {
+    return new GroupId(group.namespace(), group.name());
+  }
 
-    /** The plans that a site recovery follows. Each takes one of its steps. */
-    List<String> plans() {
-        return listed().stream()
-                .filter(_ -> isSiteRecovery())
-                .flatMap(group -> Stream.ofNullable(group.plan()))
-                .distinct()
-                .limit(RecoveryPlanSpec.MAX_STEPS)
-                .toList();
-    }
+  /** The plans that a site recovery follows. Each takes one of its steps. */
+  List<String> plans() {
+    return listed().stream()
+        .filter(_ -> isSiteRecovery())
+        .flatMap(group -> Stream.ofNullable(group.plan()))
+        .distinct()
+        .limit(RecoveryPlanSpec.MAX_STEPS)
+        .toList();
+  }
 
-    boolean isForced(GroupId group) {
-        return Boolean.TRUE.equals(spec.force())
-                || listed().stream()
-                        .anyMatch(
-                                own -> idOf(own).equals(group) && Boolean.TRUE.equals(own.force()));
-    }
+  boolean isForced(GroupId group) {
+    return Boolean.TRUE.equals(spec.force())
+        || listed().stream()
+            .anyMatch(own -> idOf(own).equals(group) && Boolean.TRUE.equals(own.force()));
+  }
 
-    /**
-     * What a run creates inherits its timeouts, its requester and its latest confirmation.
-     *
-     * @param decisions including those that are not stored yet
-     */
-    Map<String, String> childAnnotations(List<RecoveryRunStatus.Decision> decisions) {
-        Map<String, String> annotations = new TreeMap<>(meta.annotations());
-        annotations
-                .keySet()
-                .retainAll(FailoverTimeouts.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
-        annotations.put(ApiGroups.RUN_UID, meta.uid());
-        decisions.reversed().stream()
-                .filter(decision -> decision.action() == RecoveryDecisionSpec.Action.CONFIRM)
-                .findFirst()
-                .ifPresent(decision -> annotations.put(ApiGroups.CONFIRMATION_UID, decision.uid()));
-        return annotations;
-    }
+  /**
+   * What a run creates inherits its timeouts, its requester and its latest confirmation.
+   *
+   * @param decisions including those that are not stored yet
+   */
+  Map<String, String> childAnnotations(List<RecoveryRunStatus.Decision> decisions) {
+    Map<String, String> annotations = new TreeMap<>(meta.annotations());
+    annotations
+        .keySet()
+        .retainAll(FailoverTimeouts.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
+    annotations.put(ApiGroups.RUN_UID, meta.uid());
+    decisions.reversed().stream()
+        .filter(decision -> decision.action() == RecoveryDecisionSpec.Action.CONFIRM)
+        .findFirst()
+        .ifPresent(decision -> annotations.put(ApiGroups.CONFIRMATION_UID, decision.uid()));
+    return annotations;
+  }
 
-    /** The name of the run in which a site recovery follows a plan. Users have to type it. */
-    String childRunName(String plan) {
-        String prefix =
-                plan.length() <= MAX_PREFIX ? plan : "plan" + CloneNames.apart(plan).suffix();
-        return "%s-%.8s".formatted(prefix, meta.uid().replace("-", ""));
-    }
+  /** The name of the run in which a site recovery follows a plan. Users have to type it. */
+  String childRunName(String plan) {
+    String prefix = plan.length() <= MAX_PREFIX ? plan : "plan" + CloneNames.apart(plan).suffix();
+    return "%s-%.8s".formatted(prefix, meta.uid().replace("-", ""));
+  }
 
-    public String testNamespace() {
-        return Objects.requireNonNullElse(spec.testNamespace(), CloneNames.DEFAULT_NAMESPACE);
-    }
+  public String testNamespace() {
+    return Objects.requireNonNullElse(spec.testNamespace(), CloneNames.DEFAULT_NAMESPACE);
+  }
 
-    /**
-     * The names of a namespace's copies in a test. Those of the plan's first namespace are
-     * unchanged.
-     */
-    public CloneNames copyNames(String namespace) {
-        return namespace.equals(namespaces().getFirst())
-                ? CloneNames.UNCHANGED
-                : CloneNames.apart(namespace);
-    }
+  /**
+   * The names of a namespace's copies in a test. Those of the plan's first namespace are unchanged.
+   */
+  public CloneNames copyNames(String namespace) {
+    return namespace.equals(namespaces().getFirst())
+        ? CloneNames.UNCHANGED
+        : CloneNames.apart(namespace);
+  }
 
-    /** The groups of a run that has started, in start order. */
-    public List<GroupId> groups() {
-        return plan().stages().stream()
-                .flatMap(stage -> stage.namedGroups().stream())
-                .map(group -> new GroupId(group.namespace(), group.name()))
-                .toList();
-    }
+  /** The groups of a run that has started, in start order. */
+  public List<GroupId> groups() {
+    return plan().stages().stream()
+        .flatMap(stage -> stage.namedGroups().stream())
+        .map(group -> new GroupId(group.namespace(), group.name()))
+        .toList();
+  }
 
-    List<String> namespaces() {
-        return groups().stream().map(GroupId::namespace).distinct().toList();
-    }
+  List<String> namespaces() {
+    return groups().stream().map(GroupId::namespace).distinct().toList();
+  }
 
-    /** Whether the next decision needs the target's capacity. */
-    public boolean needsRoom() {
-        return status.suspended() == null;
-    }
+  /** Whether the next decision needs the target's capacity. */
+  public boolean needsRoom() {
+    return status.suspended() == null;
+  }
 
-    /** The site of each hook that is running, by its Job. */
-    public Map<String, ClusterId> runningHooks() {
-        Map<String, ClusterId> jobs = new TreeMap<>();
-        for (RecoveryRunStatus.Step step : steps()) {
-            if (!step.isGroup()
-                    && !isSiteRecovery()
-                    && !ReachableStep.is(step)
-                    && step.state() == RecoveryRunStatus.StepState.RUNNING) {
-                jobs.put(Objects.requireNonNull(step.child()), siteOf(step.name()));
-            }
-        }
-        return jobs;
+  /** The site of each hook that is running, by its Job. */
+  public Map<String, ClusterId> runningHooks() {
+    Map<String, ClusterId> jobs = new TreeMap<>();
+    for (RecoveryRunStatus.Step step : steps()) {
+      if (!step.isGroup()
+          && !isSiteRecovery()
+          && !ReachableStep.is(step)
+          && step.state() == RecoveryRunStatus.StepState.RUNNING) {
+        jobs.put(Objects.requireNonNull(step.child()), siteOf(step.name()));
+      }
     }
+    return jobs;
+  }
 
-    ClusterId siteOf(String step) {
-        return Hook.of(plan()).stream()
-                        .anyMatch(hook -> hook.atSource() && hook.step().name().equals(step))
-                ? source()
-                : target();
-    }
+  ClusterId siteOf(String step) {
+    return Hook.of(plan()).stream()
+            .anyMatch(hook -> hook.atSource() && hook.step().name().equals(step))
+        ? source()
+        : target();
+  }
 
-    /** Whether a user has asked a finished run to restart the VMs that it suspended. */
-    public boolean awaitsRelease() {
-        return hasEnded()
-                && Boolean.TRUE.equals(spec.release())
-                && status.releasedAt() == null
-                && !suspended().isEmpty();
-    }
+  /** Whether a user has asked a finished run to restart the VMs that it suspended. */
+  public boolean awaitsRelease() {
+    return hasEnded()
+        && Boolean.TRUE.equals(spec.release())
+        && status.releasedAt() == null
+        && !suspended().isEmpty();
+  }
 
-    public List<String> suspended() {
-        return Objects.requireNonNullElse(status.suspended(), List.of());
-    }
+  public List<String> suspended() {
+    return Objects.requireNonNullElse(status.suspended(), List.of());
+  }
 
-    public boolean isDryRun() {
-        return Boolean.TRUE.equals(spec.dryRun());
-    }
+  public boolean isDryRun() {
+    return Boolean.TRUE.equals(spec.dryRun());
+  }
 
-    public boolean isCancelled() {
-        return meta.deleting() || Boolean.TRUE.equals(spec.cancel());
-    }
+  public boolean isCancelled() {
+    return meta.deleting() || Boolean.TRUE.equals(spec.cancel());
+  }
 
-    /** Whether its plan is resolved and stored. */
-    public boolean hasStarted() {
-        return status.plan() != null;
-    }
+  /** Whether its plan is resolved and stored. */
+  public boolean hasStarted() {
+    return status.plan() != null;
+  }
 
-    public boolean hasEnded() {
-        return status.state() != null;
-    }
+  public boolean hasEnded() {
+    return status.state() != null;
+  }
 
-    /** The resolved plan of a run that has started. */
-    public RecoveryPlanSpec plan() {
-        return Objects.requireNonNull(status.plan()).resolved();
-    }
+  /** The resolved plan of a run that has started. */
+  public RecoveryPlanSpec plan() {
+    return Objects.requireNonNull(status.plan()).resolved();
+  }
 
-    /** The problems of the plan that an emergency run goes on without. */
-    List<String> unresolved() {
-        return Objects.requireNonNullElse(
-                Objects.requireNonNull(status.plan()).unresolved(), List.of());
-    }
+  /** The problems of the plan that an emergency run goes on without. */
+  List<String> unresolved() {
+    return Objects.requireNonNullElse(
+        Objects.requireNonNull(status.plan()).unresolved(), List.of());
+  }
 
-    public ClusterId source() {
-        return new ClusterId(Objects.requireNonNull(status.sourceCluster()));
-    }
+  public ClusterId source() {
+    return new ClusterId(Objects.requireNonNull(status.sourceCluster()));
+  }
 
-    public ClusterId target() {
-        return new ClusterId(Objects.requireNonNull(status.targetCluster()));
-    }
+  public ClusterId target() {
+    return new ClusterId(Objects.requireNonNull(status.targetCluster()));
+  }
 
-    public List<RecoveryRunStatus.Step> steps() {
-        return Objects.requireNonNullElse(status.steps(), List.of());
-    }
+  public List<RecoveryRunStatus.Step> steps() {
+    return Objects.requireNonNullElse(status.steps(), List.of());
+  }
 
-    public List<RecoveryRunStatus.Decision> decisions() {
-        return Objects.requireNonNullElse(status.decisions(), List.of());
-    }
+  public List<RecoveryRunStatus.Decision> decisions() {
+    return Objects.requireNonNullElse(status.decisions(), List.of());
+  }
 
-    /** The name of an attempt's Failover. The next instance derives the same one, and finds it. */
-    public String childName(GroupId group, int attempt) {
-        return childName(group.ownershipName(), attempt);
-    }
+  /** The name of an attempt's Failover. The next instance derives the same one, and finds it. */
+  public String childName(GroupId group, int attempt) {
+    return childName(group.ownershipName(), attempt);
+  }
 
-    /** The Job of an attempt, as {@code <namespace>/<name>}. Its name must fit into a label. */
-    String jobName(RecoveryPlanSpec.Step hook, int attempt) {
-        String namespace =
-                isTest() && hook.probe() != null ? testNamespace() : Hook.object(hook).namespace();
-        String step =
-                hook.name().length() <= 40
-                        ? hook.name()
-                        : hook.name().substring(0, 30) + CloneNames.apart(hook.name()).suffix();
-        return namespace + "/" + childName(step, attempt);
-    }
+  /** The Job of an attempt, as {@code <namespace>/<name>}. Its name must fit into a label. */
+  String jobName(RecoveryPlanSpec.Step hook, int attempt) {
+    String namespace =
+        isTest() && hook.probe() != null ? testNamespace() : Hook.object(hook).namespace();
+    String step =
+        hook.name().length() <= 40
+            ? hook.name()
+            : hook.name().substring(0, 30) + CloneNames.apart(hook.name()).suffix();
+    return namespace + "/" + childName(step, attempt);
+  }
 
-    /** Whether the Failover is that of one of the step's attempts. */
-    boolean isChild(RecoveryRunStatus.Step step, String failover) {
-        return IntStream.rangeClosed(1, step.attempt())
-                .mapToObj(attempt -> childName(GroupId.parse(step.name()), attempt))
-                .anyMatch(failover::equals);
-    }
+  /** Whether the Failover is that of one of the step's attempts. */
+  boolean isChild(RecoveryRunStatus.Step step, String failover) {
+    return IntStream.rangeClosed(1, step.attempt())
+        .mapToObj(attempt -> childName(GroupId.parse(step.name()), attempt))
+        .anyMatch(failover::equals);
+  }
 
-    private String childName(String step, int attempt) {
-        return RunNames.child(meta.uid(), step, attempt);
-    }
+  private String childName(String step, int attempt) {
+    return RunNames.child(meta.uid(), step, attempt);
+  }
 }

@@ -11,6 +11,6 @@ import java.util.Map;
  * @param decisionStatuses the status of each RecoveryDecision that was read, by name
  */
 public record RunDecision(
-        RecoveryRunStatus next,
-        List<RunEffect> effects,
-        Map<String, RecoveryDecisionStatus> decisionStatuses) {}
+    RecoveryRunStatus next,
+    List<RunEffect> effects,
+    Map<String, RecoveryDecisionStatus> decisionStatuses) {}

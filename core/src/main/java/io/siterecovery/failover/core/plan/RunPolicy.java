@@ -24,322 +24,303 @@ import java.util.stream.Stream;
  */
 public final class RunPolicy {
 
-    private final Run run;
-    private final RunObservation observed;
-    private final RunDraft draft;
+  private final Run run;
+  private final RunObservation observed;
+  private final RunDraft draft;
 
-    private final GroupSteps groups;
-    private final TestSteps copies;
-    private final StageSteps stages;
-    private final ActionSteps actions;
-    private final RoomSteps room;
-    private final UserDecisions decisions;
-    private final Overtaking overtaking;
+  private final GroupSteps groups;
+  private final TestSteps copies;
+  private final StageSteps stages;
+  private final ActionSteps actions;
+  private final RoomSteps room;
+  private final UserDecisions decisions;
+  private final Overtaking overtaking;
 
-    private RunPolicy(Run run, RunObservation observed) {
-        this.run = run;
-        this.observed = observed;
-        this.draft = new RunDraft(run, observed.now());
-        this.groups = new GroupSteps(draft, observed);
-        this.copies = new TestSteps(draft, observed);
-        this.stages = run.isTest() ? copies : groups;
-        this.actions = new ActionSteps(draft, observed);
-        this.room = new RoomSteps(draft, observed);
-        this.decisions = new UserDecisions(draft, actions);
-        this.overtaking = new Overtaking(draft, observed, groups);
+  private RunPolicy(Run run, RunObservation observed) {
+    this.run = run;
+    this.observed = observed;
+    this.draft = new RunDraft(run, observed.now());
+    this.groups = new GroupSteps(draft, observed);
+    this.copies = new TestSteps(draft, observed);
+    this.stages = run.isTest() ? copies : groups;
+    this.actions = new ActionSteps(draft, observed);
+    this.room = new RoomSteps(draft, observed);
+    this.decisions = new UserDecisions(draft, actions);
+    this.overtaking = new Overtaking(draft, observed, groups);
+  }
+
+  public static RunDecision decide(Run run, RunObservation observed) {
+    return new RunPolicy(run, observed).decide();
+  }
+
+  private RunDecision decide() {
+    draft.trackForce(observed.source());
+    Attendance.check(draft);
+    Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
+    observed
+        .decisions()
+        .forEach(decision -> decisionStatuses.put(decision.name(), decisions.apply(decision)));
+    List<Run> emergencies = RunConflicts.superseding(run, observed.otherRuns());
+    if (draft.phase() != Phase.CLEANING_UP) {
+      if (run.isCancelled()) {
+        draft.abort("the run was cancelled");
+      }
+      emergencies.forEach(
+          other -> draft.abort("the emergency run %s took over".formatted(other.name())));
     }
-
-    public static RunDecision decide(Run run, RunObservation observed) {
-        return new RunPolicy(run, observed).decide();
+    if (draft.needsConfirmation) {
+      if (draft.failure == null) {
+        return new RunDecision(decisions.status(), List.of(), decisionStatuses);
+      }
+      Attendance.resume(draft);
     }
+    stages.observe();
+    actions.observe();
+    overtaking.check();
+    emergencies.forEach(this::yieldToFailover);
+    // Phases only lead forward, so this ends. One write stores all that needed no waiting.
+    Phase before;
+    do {
+      before = draft.phase();
+      advance();
+    } while (Unattended.skipWaits(draft) || draft.phase() != before);
+    overtaking.remember();
+    GroupOutcomes.record(draft, observed);
+    List<RunEffect> effects =
+        Stream.of(stages.effects(), actions.effects(), draft.batches())
+            .flatMap(List::stream)
+            .toList();
+    return new RunDecision(decisions.status(), effects, decisionStatuses);
+  }
 
-    private RunDecision decide() {
-        draft.trackForce(observed.source());
-        Attendance.check(draft);
-        Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
-        observed.decisions()
-                .forEach(
-                        decision ->
-                                decisionStatuses.put(decision.name(), decisions.apply(decision)));
-        List<Run> emergencies = RunConflicts.superseding(run, observed.otherRuns());
-        if (draft.phase() != Phase.CLEANING_UP) {
-            if (run.isCancelled()) {
-                draft.abort("the run was cancelled");
-            }
-            emergencies.forEach(
-                    other -> draft.abort("the emergency run %s took over".formatted(other.name())));
-        }
-        if (draft.needsConfirmation) {
-            if (draft.failure == null) {
-                return new RunDecision(decisions.status(), List.of(), decisionStatuses);
-            }
-            Attendance.resume(draft);
-        }
-        stages.observe();
-        actions.observe();
-        overtaking.check();
-        emergencies.forEach(this::yieldToFailover);
-        // Phases only lead forward, so this ends. One write stores all that needed no waiting.
-        Phase before;
-        do {
-            before = draft.phase();
-            advance();
-        } while (Unattended.skipWaits(draft) || draft.phase() != before);
-        overtaking.remember();
-        GroupOutcomes.record(draft, observed);
-        List<RunEffect> effects =
-                Stream.of(stages.effects(), actions.effects(), draft.batches())
-                        .flatMap(List::stream)
-                        .toList();
-        return new RunDecision(decisions.status(), effects, decisionStatuses);
+  private void advance() {
+    switch (draft.phase()) {
+      case CHECKING -> check();
+      case PREPARING, STOPPING, RECOVERING, VERIFYING, WAITING -> proceed();
+      case ROLLING_BACK -> rollBack();
+      case CLEANING_UP -> cleanUp();
+      case COMPLETED, DRY_RUN_COMPLETED, FAILED -> {}
     }
+  }
 
-    private void advance() {
-        switch (draft.phase()) {
-            case CHECKING -> check();
-            case PREPARING, STOPPING, RECOVERING, VERIFYING, WAITING -> proceed();
-            case ROLLING_BACK -> rollBack();
-            case CLEANING_UP -> cleanUp();
-            case COMPLETED, DRY_RUN_COMPLETED, FAILED -> {}
-        }
+  private void proceed() {
+    if (run.isTest() && draft.failure != null) {
+      draft.enter(Phase.CLEANING_UP, "");
+    } else if (draft.committedAt != null) {
+      recover();
+    } else if (draft.failure != null) {
+      draft.enter(Phase.ROLLING_BACK, "");
+    } else if (run.isTest()) {
+      copy();
+    } else if (draft.outageSince == null) {
+      prepare();
+    } else {
+      stop();
     }
+  }
 
-    private void proceed() {
-        if (run.isTest() && draft.failure != null) {
-            draft.enter(Phase.CLEANING_UP, "");
-        } else if (draft.committedAt != null) {
-            recover();
-        } else if (draft.failure != null) {
-            draft.enter(Phase.ROLLING_BACK, "");
-        } else if (run.isTest()) {
-            copy();
-        } else if (draft.outageSince == null) {
-            prepare();
-        } else {
-            stop();
-        }
-    }
+  /** A group that is released would refuse the emergency's Failover; one that is held gives way. */
+  private void yieldToFailover(Run emergency) {
+    RunConflicts.shared(run, emergency).stream()
+        .map(draft::step)
+        .filter(
+            step -> !run.isTest() && draft.committedAt != null && step.state() == StepState.HELD)
+        .forEach(groups::cancel);
+  }
 
-    /**
-     * A group that is released would refuse the emergency's Failover; one that is held gives way.
-     */
-    private void yieldToFailover(Run emergency) {
-        RunConflicts.shared(run, emergency).stream()
-                .map(draft::step)
-                .filter(
-                        step ->
-                                !run.isTest()
-                                        && draft.committedAt != null
-                                        && step.state() == StepState.HELD)
-                .forEach(groups::cancel);
+  private void check() {
+    KeptTestWarnings.add(draft, observed, draft.groups());
+    RunConflicts.refusal(run, observed.otherRuns()).ifPresent(draft::abort);
+    if (draft.failure != null) {
+      draft.refuse(draft.failure);
+    } else if (run.isEmergency() && !run.isDryRun()) {
+      draft.outageSince =
+          observed.source() instanceof Source.Unreachable(var since) ? since : draft.now;
+      commit();
+    } else if (needsLostSource()) {
+      draft.refuse(
+          "%s is unreachable, and a planned run requires both sites. If it is down, start an emergency run"
+              .formatted(run.source()));
+    } else if (stages.check() && room.check()) {
+      checked();
+    } else {
+      draft.enter(Phase.CHECKING, "checking that every group can fail over to " + run.target());
     }
+  }
 
-    private void check() {
-        KeptTestWarnings.add(draft, observed, draft.groups());
-        RunConflicts.refusal(run, observed.otherRuns()).ifPresent(draft::abort);
-        if (draft.failure != null) {
-            draft.refuse(draft.failure);
-        } else if (run.isEmergency() && !run.isDryRun()) {
-            draft.outageSince =
-                    observed.source() instanceof Source.Unreachable(var since) ? since : draft.now;
-            commit();
-        } else if (needsLostSource()) {
-            draft.refuse(
-                    "%s is unreachable, and a planned run requires both sites. If it is down, start an emergency run"
-                            .formatted(run.source()));
-        } else if (stages.check() && room.check()) {
-            checked();
-        } else {
-            draft.enter(
-                    Phase.CHECKING, "checking that every group can fail over to " + run.target());
-        }
-    }
+  /** The dry runs would only advise failing over each group by itself, outside the plan. */
+  private boolean needsLostSource() {
+    return !run.isEmergency()
+        && !run.isTest()
+        && observed.source() instanceof Source.Unreachable
+        && !groups.areAtTarget();
+  }
 
-    /** The dry runs would only advise failing over each group by itself, outside the plan. */
-    private boolean needsLostSource() {
-        return !run.isEmergency()
-                && !run.isTest()
-                && observed.source() instanceof Source.Unreachable
-                && !groups.areAtTarget();
+  private void checked() {
+    List<Step> failed = draft.groups().stream().filter(RunDraft::hasFailed).toList();
+    if (!failed.isEmpty()) {
+      draft.refuse(
+          "%d of %d groups failed the dry run. %s"
+              .formatted(failed.size(), draft.groups().size(), Lists.outcomes(failed)));
+    } else if (draft.failure != null) {
+      draft.refuse(draft.failure);
+    } else if (run.isDryRun()) {
+      draft.suspended = List.of();
+      draft.end(
+          Phase.DRY_RUN_COMPLETED,
+          Result.READY,
+          "dry run, nothing was changed: %s ready to fail over to %s"
+              .formatted(
+                  run.unresolved().isEmpty()
+                      ? "all groups are"
+                      : "the groups that could be resolved are",
+                  run.target()));
+    } else {
+      draft.groups().forEach(step -> draft.add(step.name(), step.stage()));
+      draft.enter(Phase.PREPARING, "");
     }
+  }
 
-    private void checked() {
-        List<Step> failed = draft.groups().stream().filter(RunDraft::hasFailed).toList();
-        if (!failed.isEmpty()) {
-            draft.refuse(
-                    "%d of %d groups failed the dry run. %s"
-                            .formatted(
-                                    failed.size(), draft.groups().size(), Lists.outcomes(failed)));
-        } else if (draft.failure != null) {
-            draft.refuse(draft.failure);
-        } else if (run.isDryRun()) {
-            draft.suspended = List.of();
-            draft.end(
-                    Phase.DRY_RUN_COMPLETED,
-                    Result.READY,
-                    "dry run, nothing was changed: %s ready to fail over to %s"
-                            .formatted(
-                                    run.unresolved().isEmpty()
-                                            ? "all groups are"
-                                            : "the groups that could be resolved are",
-                                    run.target()));
-        } else {
-            draft.groups().forEach(step -> draft.add(step.name(), step.stage()));
-            draft.enter(Phase.PREPARING, "");
-        }
+  private void prepare() {
+    if (!actions.run(run.plan().stepsBeforeStop()) || !room.prepare()) {
+      waitIn(Phase.PREPARING, "preparing to stop the service on " + run.source());
+    } else if (draft.failure != null) {
+      draft.enter(Phase.ROLLING_BACK, "");
+    } else {
+      draft.outageSince = draft.now;
+      draft.enter(Phase.STOPPING, "");
     }
+  }
 
-    private void prepare() {
-        if (!actions.run(run.plan().stepsBeforeStop()) || !room.prepare()) {
-            waitIn(Phase.PREPARING, "preparing to stop the service on " + run.source());
-        } else if (draft.failure != null) {
-            draft.enter(Phase.ROLLING_BACK, "");
-        } else {
-            draft.outageSince = draft.now;
-            draft.enter(Phase.STOPPING, "");
-        }
+  private void copy() {
+    Optional<List<String>> omitted =
+        copies.snapshot()
+            ? draft.await(new RunEffect.CopyServices(run.target(), run.namespaces()), observed)
+            : Optional.empty();
+    if (omitted.isEmpty()) {
+      draft.enter(Phase.PREPARING, "copying the disks of all groups on " + run.target());
+      return;
     }
+    omitted.get().forEach(draft::warn);
+    draft.outageSince = draft.now;
+    commit();
+  }
 
-    private void copy() {
-        Optional<List<String>> omitted =
-                copies.snapshot()
-                        ? draft.await(
-                                new RunEffect.CopyServices(run.target(), run.namespaces()),
-                                observed)
-                        : Optional.empty();
-        if (omitted.isEmpty()) {
-            draft.enter(Phase.PREPARING, "copying the disks of all groups on " + run.target());
-            return;
-        }
-        omitted.get().forEach(draft::warn);
-        draft.outageSince = draft.now;
-        commit();
+  private void stop() {
+    for (Stage stage : run.plan().stages().reversed()) {
+      if (!groups.stop(stage)) {
+        draft.enter(
+            Phase.STOPPING,
+            "stopping and verifying stage %s on %s".formatted(stage.name(), run.source()));
+        return;
+      }
+      if (draft.failure != null) {
+        draft.enter(Phase.ROLLING_BACK, "");
+        return;
+      }
     }
+    commit();
+  }
 
-    private void stop() {
-        for (Stage stage : run.plan().stages().reversed()) {
-            if (!groups.stop(stage)) {
-                draft.enter(
-                        Phase.STOPPING,
-                        "stopping and verifying stage %s on %s"
-                                .formatted(stage.name(), run.source()));
-                return;
-            }
-            if (draft.failure != null) {
-                draft.enter(Phase.ROLLING_BACK, "");
-                return;
-            }
-        }
-        commit();
-    }
+  private void commit() {
+    draft.committedAt = draft.now;
+    draft.enter(Phase.RECOVERING, "");
+  }
 
-    private void commit() {
-        draft.committedAt = draft.now;
-        draft.enter(Phase.RECOVERING, "");
+  private void recover() {
+    if (draft.failure != null) {
+      draft.steps().forEach(step -> draft.edit(step, edit -> edit.paused = false));
     }
+    // An emergency starts its groups without waiting for room. Their pods wait instead.
+    if (run.isEmergency() && draft.failure == null && room.check()) {
+      room.suspend();
+    }
+    for (Stage stage : run.plan().stages()) {
+      if (!actions.run(stage.stepsBefore())
+          || !stages.recover(stage)
+          || !actions.run(stage.stepsAfter())) {
+        waitIn(Phase.RECOVERING, "recovering stage %s on %s".formatted(stage.name(), run.target()));
+        return;
+      }
+    }
+    if (!new ReachableStep(draft, observed).run()) {
+      waitIn(Phase.VERIFYING, "waiting until clients reach the service on " + run.target());
+      return;
+    }
+    if (!actions.run(run.plan().stepsToVerify())) {
+      waitIn(Phase.VERIFYING, "verifying the service on " + run.target());
+      return;
+    }
+    if (draft.failure == null
+        && stages.notRecovered().isEmpty()
+        && run.unresolved().isEmpty()
+        && RunEnding.failedChecks(draft).isEmpty()) {
+      draft.rtoSeconds =
+          Math.max(
+              0,
+              Duration.between(Objects.requireNonNull(draft.outageSince), draft.now).toSeconds());
+    }
+    draft.enter(Phase.CLEANING_UP, "");
+  }
 
-    private void recover() {
-        if (draft.failure != null) {
-            draft.steps().forEach(step -> draft.edit(step, edit -> edit.paused = false));
-        }
-        // An emergency starts its groups without waiting for room. Their pods wait instead.
-        if (run.isEmergency() && draft.failure == null && room.check()) {
-            room.suspend();
-        }
-        for (Stage stage : run.plan().stages()) {
-            if (!actions.run(stage.stepsBefore())
-                    || !stages.recover(stage)
-                    || !actions.run(stage.stepsAfter())) {
-                waitIn(
-                        Phase.RECOVERING,
-                        "recovering stage %s on %s".formatted(stage.name(), run.target()));
-                return;
-            }
-        }
-        if (!new ReachableStep(draft, observed).run()) {
-            waitIn(Phase.VERIFYING, "waiting until clients reach the service on " + run.target());
-            return;
-        }
-        if (!actions.run(run.plan().stepsToVerify())) {
-            waitIn(Phase.VERIFYING, "verifying the service on " + run.target());
-            return;
-        }
-        if (draft.failure == null
-                && stages.notRecovered().isEmpty()
-                && run.unresolved().isEmpty()
-                && RunEnding.failedChecks(draft).isEmpty()) {
-            draft.rtoSeconds =
-                    Math.max(
-                            0,
-                            Duration.between(Objects.requireNonNull(draft.outageSince), draft.now)
-                                    .toSeconds());
-        }
-        draft.enter(Phase.CLEANING_UP, "");
-    }
+  private void waitIn(Phase phase, String activity) {
+    draft.steps().stream()
+        .filter(step -> step.awaitsDecision() && draft.failure == null)
+        .findFirst()
+        .ifPresentOrElse(
+            step -> decisions.request(groups.split().map(split -> split + ". ").orElse(""), step),
+            () -> draft.enter(phase, activity));
+  }
 
-    private void waitIn(Phase phase, String activity) {
-        draft.steps().stream()
-                .filter(step -> step.awaitsDecision() && draft.failure == null)
-                .findFirst()
-                .ifPresentOrElse(
-                        step ->
-                                decisions.request(
-                                        groups.split().map(split -> split + ". ").orElse(""), step),
-                        () -> draft.enter(phase, activity));
+  private void cleanUp() {
+    if (!actions.running().isEmpty()) {
+      draft.enter(Phase.CLEANING_UP, "stopping " + Lists.names(actions.running()));
+    } else if (run.isTest() && !copies.areRemoved()) {
+      draft.enter(Phase.CLEANING_UP, "removing the copies from " + run.target());
+    } else if (!run.isTest() && stages.notRecovered().isEmpty() && !room.resumeAtSource()) {
+      draft.enter(Phase.CLEANING_UP, "restarting the suspended VMs on " + run.source());
+    } else {
+      RunEnding.recovered(draft, stages.notRecovered());
     }
+  }
 
-    private void cleanUp() {
-        if (!actions.running().isEmpty()) {
-            draft.enter(Phase.CLEANING_UP, "stopping " + Lists.names(actions.running()));
-        } else if (run.isTest() && !copies.areRemoved()) {
-            draft.enter(Phase.CLEANING_UP, "removing the copies from " + run.target());
-        } else if (!run.isTest() && stages.notRecovered().isEmpty() && !room.resumeAtSource()) {
-            draft.enter(Phase.CLEANING_UP, "restarting the suspended VMs on " + run.source());
-        } else {
-            RunEnding.recovered(draft, stages.notRecovered());
-        }
+  /** Groups return in start order, so that no client starts before its database. */
+  private void rollBack() {
+    for (Stage stage : run.plan().stages()) {
+      if (!groups.rollBack(stage)) {
+        rollingBack(
+            "rolling back stage %s to %s, and waiting for %s"
+                .formatted(stage.name(), run.source(), Lists.first(groups.unfinished(), ", ")));
+        return;
+      }
     }
+    if (!groups.unfinished().isEmpty()) {
+      rollingBack("waiting for " + Lists.first(groups.unfinished(), ", "));
+      return;
+    }
+    List<Step> stranded = groups.notReturned();
+    // An emergency needs the room, and must not have its hooks undone.
+    boolean superseded = !RunConflicts.superseding(run, observed.otherRuns()).isEmpty();
+    if (!superseded && stranded.stream().anyMatch(groups::isRestarting)) {
+      rollingBack("waiting for " + Lists.names(stranded));
+    } else if (!superseded && !room.resume()) {
+      rollingBack("restarting the suspended VMs on " + run.target());
+    } else if (!actions.running().isEmpty()
+        || (!superseded && stranded.isEmpty() && !afterRollback())) {
+      rollingBack("waiting for " + Lists.names(actions.running()));
+    } else {
+      RunEnding.rolledBack(draft, stranded, observed.source());
+    }
+  }
 
-    /** Groups return in start order, so that no client starts before its database. */
-    private void rollBack() {
-        for (Stage stage : run.plan().stages()) {
-            if (!groups.rollBack(stage)) {
-                rollingBack(
-                        "rolling back stage %s to %s, and waiting for %s"
-                                .formatted(
-                                        stage.name(),
-                                        run.source(),
-                                        Lists.first(groups.unfinished(), ", ")));
-                return;
-            }
-        }
-        if (!groups.unfinished().isEmpty()) {
-            rollingBack("waiting for " + Lists.first(groups.unfinished(), ", "));
-            return;
-        }
-        List<Step> stranded = groups.notReturned();
-        // An emergency needs the room, and must not have its hooks undone.
-        boolean superseded = !RunConflicts.superseding(run, observed.otherRuns()).isEmpty();
-        if (!superseded && stranded.stream().anyMatch(groups::isRestarting)) {
-            rollingBack("waiting for " + Lists.names(stranded));
-        } else if (!superseded && !room.resume()) {
-            rollingBack("restarting the suspended VMs on " + run.target());
-        } else if (!actions.running().isEmpty()
-                || (!superseded && stranded.isEmpty() && !afterRollback())) {
-            rollingBack("waiting for " + Lists.names(actions.running()));
-        } else {
-            RunEnding.rolledBack(draft, stranded, observed.source());
-        }
-    }
+  private boolean afterRollback() {
+    run.plan().stepsAfterRollback().stream()
+        .filter(step -> draft.find(step.name()).isEmpty())
+        .forEach(step -> draft.add(step.name(), null));
+    return actions.run(run.plan().stepsAfterRollback());
+  }
 
-    private boolean afterRollback() {
-        run.plan().stepsAfterRollback().stream()
-                .filter(step -> draft.find(step.name()).isEmpty())
-                .forEach(step -> draft.add(step.name(), null));
-        return actions.run(run.plan().stepsAfterRollback());
-    }
-
-    private void rollingBack(String activity) {
-        draft.enter(Phase.ROLLING_BACK, activity + ": " + draft.failure);
-    }
+  private void rollingBack(String activity) {
+    draft.enter(Phase.ROLLING_BACK, activity + ": " + draft.failure);
+  }
 }

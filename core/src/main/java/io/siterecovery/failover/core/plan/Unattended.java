@@ -10,27 +10,26 @@ import java.util.List;
  */
 final class Unattended {
 
-    /** Returns whether a step was waiting. */
-    static boolean skipWaits(RunDraft draft) {
-        List<Step> waiting =
-                draft.steps().stream()
-                        .filter(step -> draft.run.isUnattended() && step.awaitsDecision())
-                        .toList();
-        for (Step step : waiting) {
-            if (step.state() == StepState.WAITING) {
-                draft.skip(step, "nobody was asked to approve, because the run is unattended");
-                draft.warn(
-                        "the approval %s was skipped, because the run is unattended"
-                                .formatted(step.name()));
-            } else {
-                draft.edit(step, edit -> edit.paused = false);
-                draft.warn(
-                        "the run did not pause after %s failed, because it is unattended"
-                                .formatted(step.name()));
-            }
-        }
-        return !waiting.isEmpty();
+  /** Returns whether a step was waiting. */
+  static boolean skipWaits(RunDraft draft) {
+    List<Step> waiting =
+        draft.steps().stream()
+            .filter(step -> draft.run.isUnattended() && step.awaitsDecision())
+            .toList();
+    for (Step step : waiting) {
+      if (step.state() == StepState.WAITING) {
+        draft.skip(step, "nobody was asked to approve, because the run is unattended");
+        draft.warn(
+            "the approval %s was skipped, because the run is unattended".formatted(step.name()));
+      } else {
+        draft.edit(step, edit -> edit.paused = false);
+        draft.warn(
+            "the run did not pause after %s failed, because it is unattended"
+                .formatted(step.name()));
+      }
     }
+    return !waiting.isEmpty();
+  }
 
-    private Unattended() {}
+  private Unattended() {}
 }

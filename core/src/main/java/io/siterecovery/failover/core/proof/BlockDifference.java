@@ -14,20 +14,20 @@ import java.util.Optional;
  * @param site of that replica; empty if no agent reports it
  */
 public record BlockDifference(
-        NodeReport primary, Peer replica, Optional<ClusterId> site, long bytes) {
+    NodeReport primary, Peer replica, Optional<ClusterId> site, long bytes) {
 
-    /** It changes with the amount, so an approval does not cover what a later verify finds. */
-    public String id() {
-        return Divergence.digest(
-                String.join("/", primary.node(), replica.name(), resource(), Long.toString(bytes)));
-    }
+  /** It changes with the amount, so an approval does not cover what a later verify finds. */
+  public String id() {
+    return Divergence.digest(
+        String.join("/", primary.node(), replica.name(), resource(), Long.toString(bytes)));
+  }
 
-    public String resource() {
-        return primary.state().resource();
-    }
+  public String resource() {
+    return primary.state().resource();
+  }
 
-    /** Keeps the Primary's data. */
-    public DrbdCommand resync() {
-        return DrbdCommand.resync(primary, replica, Expected.approved(bytes));
-    }
+  /** Keeps the Primary's data. */
+  public DrbdCommand resync() {
+    return DrbdCommand.resync(primary, replica, Expected.approved(bytes));
+  }
 }

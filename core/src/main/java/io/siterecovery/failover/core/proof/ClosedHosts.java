@@ -17,43 +17,41 @@ import java.util.TreeSet;
  */
 public final class ClosedHosts {
 
-    /**
-     * @param replication the disks of one VM
-     * @param hosts where the VM is scheduled
-     */
-    public static Set<String> among(
-            Set<String> hosts, ClusterId site, Replication replication, Instant now) {
-        Set<String> closed = new TreeSet<>();
-        replication.volumes().stream()
-                .map(GroupVolume::resource)
-                .flatMap(resource -> resource.stream())
-                .distinct()
-                .forEach(
-                        resource ->
-                                closed.addAll(
-                                        among(hosts, replication.reportsOf(resource, site), now)));
-        return closed;
-    }
+  /**
+   * @param replication the disks of one VM
+   * @param hosts where the VM is scheduled
+   */
+  public static Set<String> among(
+      Set<String> hosts, ClusterId site, Replication replication, Instant now) {
+    Set<String> closed = new TreeSet<>();
+    replication.volumes().stream()
+        .map(GroupVolume::resource)
+        .flatMap(resource -> resource.stream())
+        .distinct()
+        .forEach(
+            resource -> closed.addAll(among(hosts, replication.reportsOf(resource, site), now)));
+    return closed;
+  }
 
-    private static Set<String> among(Set<String> hosts, List<NodeReport> reports, Instant now) {
-        Set<String> open = new TreeSet<>();
-        Set<String> closed = new TreeSet<>();
-        for (NodeReport report : reports) {
-            if (report.hasDisk()) {
-                (isOpen(report, now) ? open : closed).add(report.node());
-            }
-        }
-        closed.retainAll(hosts);
-        return hosts.containsAll(open) ? Set.of() : closed;
+  private static Set<String> among(Set<String> hosts, List<NodeReport> reports, Instant now) {
+    Set<String> open = new TreeSet<>();
+    Set<String> closed = new TreeSet<>();
+    for (NodeReport report : reports) {
+      if (report.hasDisk()) {
+        (isOpen(report, now) ? open : closed).add(report.node());
+      }
     }
+    closed.retainAll(hosts);
+    return hosts.containsAll(open) ? Set.of() : closed;
+  }
 
-    private static boolean isOpen(NodeReport report, Instant now) {
-        return report.isCurrentAt(now, Freshness.PROOF)
-                && (report.state().role().is(PRIMARY)
-                        || (Boolean.TRUE.equals(report.state().mayPromote())
-                                && report.state().volumes().stream()
-                                        .noneMatch(disk -> disk.disk().is(CONSISTENT))));
-    }
+  private static boolean isOpen(NodeReport report, Instant now) {
+    return report.isCurrentAt(now, Freshness.PROOF)
+        && (report.state().role().is(PRIMARY)
+            || (Boolean.TRUE.equals(report.state().mayPromote())
+                && report.state().volumes().stream()
+                    .noneMatch(disk -> disk.disk().is(CONSISTENT))));
+  }
 
-    private ClosedHosts() {}
+  private ClosedHosts() {}
 }

@@ -32,204 +32,190 @@ import java.util.stream.Stream;
  */
 record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm, Instant now) {
 
-    /**
-     * With default settings DRBD notices a dead peer after 7 to 14 s, and each node at another
-     * moment.
-     */
-    static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
+  /**
+   * With default settings DRBD notices a dead peer after 7 to 14 s, and each node at another
+   * moment.
+   */
+  static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
 
-    static DataAge of(EmergencyProof.Situation situation, String resource) {
-        Replication all = situation.replication();
-        return new DataAge(
-                all.reportsOf(resource, situation.source()),
-                () ->
-                        all.usedWith(resource).stream()
-                                .flatMap(disk -> all.reportsOf(disk, situation.source()).stream())
-                                .toList(),
-                situation.now());
-    }
+  static DataAge of(EmergencyProof.Situation situation, String resource) {
+    Replication all = situation.replication();
+    return new DataAge(
+        all.reportsOf(resource, situation.source()),
+        () ->
+            all.usedWith(resource).stream()
+                .flatMap(disk -> all.reportsOf(disk, situation.source()).stream())
+                .toList(),
+        situation.now());
+  }
 
-    /** Whether the first replica certainly lacks writes that the second one has. */
-    boolean isOlder(NodeReport one, NodeReport other) {
-        Optional<Instant> ones = lastInSync(one);
-        Optional<Instant> others = lastInSync(other);
-        if (areConnected(one, other) || hasCaughtUp(one, other)) {
-            return false;
-        }
-        if (precedes(one, other) != precedes(other, one)) {
-            return precedes(one, other);
-        }
-        if (others.isEmpty()) {
-            return ones.isEmpty() && missedWrites(one, other);
-        }
-        Duration later =
-                ones.filter(_ -> !mayHaveBeenInSyncLonger(one))
-                        .map(at -> Duration.between(at, others.get()))
-                        .orElse(Duration.ZERO);
-        return later.compareTo(NOTICED_WITHIN) > 0
-                || (later.compareTo(NOTICED_WITHIN.negated()) >= 0 && missedWrites(one, other));
+  /** Whether the first replica certainly lacks writes that the second one has. */
+  boolean isOlder(NodeReport one, NodeReport other) {
+    Optional<Instant> ones = lastInSync(one);
+    Optional<Instant> others = lastInSync(other);
+    if (areConnected(one, other) || hasCaughtUp(one, other)) {
+      return false;
     }
+    if (precedes(one, other) != precedes(other, one)) {
+      return precedes(one, other);
+    }
+    if (others.isEmpty()) {
+      return ones.isEmpty() && missedWrites(one, other);
+    }
+    Duration later =
+        ones.filter(_ -> !mayHaveBeenInSyncLonger(one))
+            .map(at -> Duration.between(at, others.get()))
+            .orElse(Duration.ZERO);
+    return later.compareTo(NOTICED_WITHIN) > 0
+        || (later.compareTo(NOTICED_WITHIN.negated()) >= 0 && missedWrites(one, other));
+  }
 
-    /**
-     * Whether the peer has left the replica's data generation behind, so that DRBD would resync the
-     * replica from it. A Primary that writes without a replica gives a new generation to all
-     * others. DRBD stores it on disk, so it outlasts an outage of the agents or of Kafka.
-     */
-    private static boolean precedes(NodeReport replica, NodeReport peer) {
-        Map<Integer, Generation> theirs = generations(peer, replica);
-        return generations(replica, peer).entrySet().stream()
-                .anyMatch(
-                        own -> {
-                            Generation later = theirs.get(own.getKey());
-                            String current = own.getValue().currentUuid();
-                            return later != null
-                                    && later.bitmapUuid().equals(current)
-                                    && !later.currentUuid().equals(current);
-                        });
-    }
+  /**
+   * Whether the peer has left the replica's data generation behind, so that DRBD would resync the
+   * replica from it. A Primary that writes without a replica gives a new generation to all others.
+   * DRBD stores it on disk, so it outlasts an outage of the agents or of Kafka.
+   */
+  private static boolean precedes(NodeReport replica, NodeReport peer) {
+    Map<Integer, Generation> theirs = generations(peer, replica);
+    return generations(replica, peer).entrySet().stream()
+        .anyMatch(
+            own -> {
+              Generation later = theirs.get(own.getKey());
+              String current = own.getValue().currentUuid();
+              return later != null
+                  && later.bitmapUuid().equals(current)
+                  && !later.currentUuid().equals(current);
+            });
+  }
 
-    private static Map<Integer, Generation> generations(NodeReport report, NodeReport toward) {
-        Map<Integer, Generation> byVolume = new HashMap<>();
-        for (PeerVolume volume :
-                peers(report, toward.node()).flatMap(peer -> peer.volumes().stream()).toList()) {
-            if (volume.generation() != null) {
-                byVolume.put(volume.volume(), volume.generation());
-            }
-        }
-        return byVolume;
+  private static Map<Integer, Generation> generations(NodeReport report, NodeReport toward) {
+    Map<Integer, Generation> byVolume = new HashMap<>();
+    for (PeerVolume volume :
+        peers(report, toward.node()).flatMap(peer -> peer.volumes().stream()).toList()) {
+      if (volume.generation() != null) {
+        byVolume.put(volume.volume(), volume.generation());
+      }
     }
+    return byVolume;
+  }
 
-    /**
-     * Two source nodes can disagree, and so can two disks, because each connection times out by
-     * itself. Setting both nodes aside would leave the VM without one.
-     */
-    private boolean missedWrites(NodeReport replica, NodeReport peer) {
-        return wroteWithout(sources, replica, peer)
-                && !wroteWithout(sourcesOfVm.get(), peer, replica);
-    }
+  /**
+   * Two source nodes can disagree, and so can two disks, because each connection times out by
+   * itself. Setting both nodes aside would leave the VM without one.
+   */
+  private boolean missedWrites(NodeReport replica, NodeReport peer) {
+    return wroteWithout(sources, replica, peer) && !wroteWithout(sourcesOfVm.get(), peer, replica);
+  }
 
-    /**
-     * Whether the first replica was in sync with the second one after that had lost the source, and
-     * so has all its writes. A VM may have run on either since, so the times at which they lost the
-     * source no longer matter.
-     */
-    boolean hasCaughtUp(NodeReport one, NodeReport other) {
-        return lastInSync(other)
-                .filter(
-                        lost ->
-                                Stream.concat(lastInSync(one, other), lastInSync(other, one))
-                                        .anyMatch(at -> at.isAfter(lost.plus(NOTICED_WITHIN))))
-                .isPresent();
-    }
+  /**
+   * Whether the first replica was in sync with the second one after that had lost the source, and
+   * so has all its writes. A VM may have run on either since, so the times at which they lost the
+   * source no longer matter.
+   */
+  boolean hasCaughtUp(NodeReport one, NodeReport other) {
+    return lastInSync(other)
+        .filter(
+            lost ->
+                Stream.concat(lastInSync(one, other), lastInSync(other, one))
+                    .anyMatch(at -> at.isAfter(lost.plus(NOTICED_WITHIN))))
+        .isPresent();
+  }
 
-    /**
-     * Whether the first replica was in sync about as long as the Outdated one, or longer. If no
-     * agent remembers when the Outdated one was last in sync, its report is the latest possible
-     * time.
-     */
-    boolean isAsRecent(NodeReport one, NodeReport outdated) {
-        Instant atLatest = lastInSync(outdated).orElse(outdated.state().observedAt());
-        return isOlder(outdated, one)
-                || lastInSync(one)
-                        .filter(at -> !at.plus(NOTICED_WITHIN).isBefore(atLatest))
-                        .isPresent();
-    }
+  /**
+   * Whether the first replica was in sync about as long as the Outdated one, or longer. If no agent
+   * remembers when the Outdated one was last in sync, its report is the latest possible time.
+   */
+  boolean isAsRecent(NodeReport one, NodeReport outdated) {
+    Instant atLatest = lastInSync(outdated).orElse(outdated.state().observedAt());
+    return isOlder(outdated, one)
+        || lastInSync(one).filter(at -> !at.plus(NOTICED_WITHIN).isBefore(atLatest)).isPresent();
+  }
 
-    /**
-     * Whether the last Primary, or a source node that is still reporting, had lost the first
-     * replica while still replicating all writes to the second one. If it had lost both, it has
-     * marked more blocks for the one that it lost first.
-     */
-    private boolean wroteWithout(List<NodeReport> writers, NodeReport one, NodeReport other) {
-        return writers.stream()
-                .filter(
-                        source ->
-                                source.state().role().is(PRIMARY)
-                                        || source.isCurrentAt(now, Freshness.PROOF))
-                .filter(
-                        source ->
-                                peers(source, one.node())
-                                        .noneMatch(p -> p.connection().is(CONNECTED)))
-                .anyMatch(
-                        source ->
-                                peers(source, other.node()).anyMatch(DataAge::getsAllWrites)
-                                        || marksMore(source, one, other));
-    }
+  /**
+   * Whether the last Primary, or a source node that is still reporting, had lost the first replica
+   * while still replicating all writes to the second one. If it had lost both, it has marked more
+   * blocks for the one that it lost first.
+   */
+  private boolean wroteWithout(List<NodeReport> writers, NodeReport one, NodeReport other) {
+    return writers.stream()
+        .filter(
+            source -> source.state().role().is(PRIMARY) || source.isCurrentAt(now, Freshness.PROOF))
+        .filter(source -> peers(source, one.node()).noneMatch(p -> p.connection().is(CONNECTED)))
+        .anyMatch(
+            source ->
+                peers(source, other.node()).anyMatch(DataAge::getsAllWrites)
+                    || marksMore(source, one, other));
+  }
 
-    private static boolean marksMore(NodeReport source, NodeReport one, NodeReport other) {
-        return source.state().role().is(PRIMARY)
-                && marked(source, one.node())
-                        .anyMatch(
-                                more -> marked(source, other.node()).anyMatch(less -> less < more));
-    }
+  private static boolean marksMore(NodeReport source, NodeReport one, NodeReport other) {
+    return source.state().role().is(PRIMARY)
+        && marked(source, one.node())
+            .anyMatch(more -> marked(source, other.node()).anyMatch(less -> less < more));
+  }
 
-    /** Empty if the node is connected, or its figures are unknown. */
-    private static LongStream marked(NodeReport source, String node) {
-        return peers(source, node)
-                .filter(peer -> !peer.connection().is(CONNECTED))
-                .filter(peer -> !peer.volumes().isEmpty())
-                .filter(peer -> peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null))
-                .mapToLong(SiteLink::outOfSync);
-    }
+  /** Empty if the node is connected, or its figures are unknown. */
+  private static LongStream marked(NodeReport source, String node) {
+    return peers(source, node)
+        .filter(peer -> !peer.connection().is(CONNECTED))
+        .filter(peer -> !peer.volumes().isEmpty())
+        .filter(peer -> peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null))
+        .mapToLong(SiteLink::outOfSync);
+  }
 
-    /** A disk is also Consistent for a moment after another Primary has vanished. */
-    private static boolean getsAllWrites(Peer peer) {
-        return peer.connection().is(CONNECTED)
-                && peer.volumes().stream()
-                        .map(PeerVolume::peerDisk)
-                        .allMatch(disk -> disk.is(UP_TO_DATE) || disk.is(CONSISTENT));
-    }
+  /** A disk is also Consistent for a moment after another Primary has vanished. */
+  private static boolean getsAllWrites(Peer peer) {
+    return peer.connection().is(CONNECTED)
+        && peer.volumes().stream()
+            .map(PeerVolume::peerDisk)
+            .allMatch(disk -> disk.is(UP_TO_DATE) || disk.is(CONSISTENT));
+  }
 
-    /**
-     * The bytes that the source last counted as missing on a node that it had lost. With protocol
-     * A, a busy disk is never in sync, so only this shows which node was lost first.
-     */
-    long markedAsMissingOn(String node) {
-        return sources.stream().flatMapToLong(source -> marked(source, node)).max().orElse(0);
-    }
+  /**
+   * The bytes that the source last counted as missing on a node that it had lost. With protocol A,
+   * a busy disk is never in sync, so only this shows which node was lost first.
+   */
+  long markedAsMissingOn(String node) {
+    return sources.stream().flatMapToLong(source -> marked(source, node)).max().orElse(0);
+  }
 
-    /**
-     * Whether the replica's agent has restarted, and the source stopped reporting while the replica
-     * still got its writes. {@link #lastInSync(NodeReport)} is then only the earliest possible
-     * time.
-     */
-    boolean mayHaveBeenInSyncLonger(NodeReport replica) {
-        return sources.stream().flatMap(source -> lastInSync(replica, source)).findAny().isEmpty()
-                && sources.stream()
-                        .flatMap(source -> peers(source, replica.node()))
-                        .allMatch(DataAge::getsAllWrites);
-    }
+  /**
+   * Whether the replica's agent has restarted, and the source stopped reporting while the replica
+   * still got its writes. {@link #lastInSync(NodeReport)} is then only the earliest possible time.
+   */
+  boolean mayHaveBeenInSyncLonger(NodeReport replica) {
+    return sources.stream().flatMap(source -> lastInSync(replica, source)).findAny().isEmpty()
+        && sources.stream()
+            .flatMap(source -> peers(source, replica.node()))
+            .allMatch(DataAge::getsAllWrites);
+  }
 
-    /** Both ends of a connection remember this; the agent of one may have restarted since. */
-    Optional<Instant> lastInSync(NodeReport replica) {
-        return sources.stream()
-                .flatMap(
-                        source ->
-                                Stream.concat(
-                                        lastInSync(replica, source), lastInSync(source, replica)))
-                .max(Instant::compareTo);
-    }
+  /** Both ends of a connection remember this; the agent of one may have restarted since. */
+  Optional<Instant> lastInSync(NodeReport replica) {
+    return sources.stream()
+        .flatMap(source -> Stream.concat(lastInSync(replica, source), lastInSync(source, replica)))
+        .max(Instant::compareTo);
+  }
 
-    private static Stream<Instant> lastInSync(NodeReport report, NodeReport with) {
-        return peers(report, with.node()).flatMap(peer -> lastInSync(report, peer));
-    }
+  private static Stream<Instant> lastInSync(NodeReport report, NodeReport with) {
+    return peers(report, with.node()).flatMap(peer -> lastInSync(report, peer));
+  }
 
-    /** When the peer last had all data of the reporting node; empty if that is not known. */
-    static Stream<Instant> lastInSync(NodeReport report, Peer peer) {
-        if (!Boolean.TRUE.equals(peer.inSync())) {
-            return Stream.ofNullable(peer.lastInSyncAt());
-        }
-        return report.heartbeat() instanceof Heartbeat.Received heartbeat
-                ? Stream.of(heartbeat.appendedAt())
-                : Stream.empty();
+  /** When the peer last had all data of the reporting node; empty if that is not known. */
+  static Stream<Instant> lastInSync(NodeReport report, Peer peer) {
+    if (!Boolean.TRUE.equals(peer.inSync())) {
+      return Stream.ofNullable(peer.lastInSyncAt());
     }
+    return report.heartbeat() instanceof Heartbeat.Received heartbeat
+        ? Stream.of(heartbeat.appendedAt())
+        : Stream.empty();
+  }
 
-    static boolean areConnected(NodeReport one, NodeReport other) {
-        return peers(one, other.node()).anyMatch(p -> p.connection().is(CONNECTED))
-                || peers(other, one.node()).anyMatch(p -> p.connection().is(CONNECTED));
-    }
+  static boolean areConnected(NodeReport one, NodeReport other) {
+    return peers(one, other.node()).anyMatch(p -> p.connection().is(CONNECTED))
+        || peers(other, one.node()).anyMatch(p -> p.connection().is(CONNECTED));
+  }
 
-    private static Stream<Peer> peers(NodeReport report, String name) {
-        return report.state().peers().stream().filter(peer -> peer.name().equals(name));
-    }
+  private static Stream<Peer> peers(NodeReport report, String name) {
+    return report.state().peers().stream().filter(peer -> peer.name().equals(name));
+  }
 }

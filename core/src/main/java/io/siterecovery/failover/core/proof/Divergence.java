@@ -24,85 +24,78 @@ import java.util.stream.Stream;
  */
 public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
 
-    /** Whether both ends have reported their UUIDs. Older agents do not. */
-    boolean isDecidable() {
-        return !generations(toWinner).isEmpty()
-                && generations(toWinner).size() == toWinner.volumes().size()
-                && generations(toLoser).size() == toWinner.volumes().size();
-    }
+  /** Whether both ends have reported their UUIDs. Older agents do not. */
+  boolean isDecidable() {
+    return !generations(toWinner).isEmpty()
+        && generations(toWinner).size() == toWinner.volumes().size()
+        && generations(toLoser).size() == toWinner.volumes().size();
+  }
 
-    boolean isShown() {
-        List<Generation> own = generations(toWinner);
-        List<Generation> winners = generations(toLoser);
-        for (int volume = 0; volume < own.size() && isDecidable(); volume++) {
-            if (own.get(volume).divergedFrom(winners.get(volume))) {
-                return true;
-            }
-        }
-        return false;
+  boolean isShown() {
+    List<Generation> own = generations(toWinner);
+    List<Generation> winners = generations(toLoser);
+    for (int volume = 0; volume < own.size() && isDecidable(); volume++) {
+      if (own.get(volume).divergedFrom(winners.get(volume))) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    /**
-     * Identifies exactly the data that would be discarded. It changes with each further write, so
-     * an approval never covers data that the user has not been shown.
-     */
-    public String id() {
-        StringBuilder data = new StringBuilder(loser.node() + "/" + loser.state().resource());
-        generations(toWinner)
-                .forEach(g -> data.append("/" + g.currentUuid() + "/" + g.writtenKib()));
-        return digest(data.toString());
-    }
+  /**
+   * Identifies exactly the data that would be discarded. It changes with each further write, so an
+   * approval never covers data that the user has not been shown.
+   */
+  public String id() {
+    StringBuilder data = new StringBuilder(loser.node() + "/" + loser.state().resource());
+    generations(toWinner).forEach(g -> data.append("/" + g.currentUuid() + "/" + g.writtenKib()));
+    return digest(data.toString());
+  }
 
-    static String digest(String data) {
-        return UUID.nameUUIDFromBytes(data.getBytes(UTF_8))
-                .toString()
-                .replace("-", "")
-                .substring(0, 12);
-    }
+  static String digest(String data) {
+    return UUID.nameUUIDFromBytes(data.getBytes(UTF_8))
+        .toString()
+        .replace("-", "")
+        .substring(0, 12);
+  }
 
-    /** What the loser has written alone; empty if DRBD did not report it. */
-    public Optional<Long> bytes() {
-        List<Long> amounts =
-                toWinner.volumes().stream()
-                        .map(PeerVolume::outOfSyncBytes)
-                        .filter(Objects::nonNull)
-                        .toList();
-        return amounts.size() == toWinner.volumes().size()
-                ? amounts.stream().reduce(Long::sum)
-                : Optional.empty();
-    }
+  /** What the loser has written alone; empty if DRBD did not report it. */
+  public Optional<Long> bytes() {
+    List<Long> amounts =
+        toWinner.volumes().stream()
+            .map(PeerVolume::outOfSyncBytes)
+            .filter(Objects::nonNull)
+            .toList();
+    return amounts.size() == toWinner.volumes().size()
+        ? amounts.stream().reduce(Long::sum)
+        : Optional.empty();
+  }
 
-    /** A time before the first diverged write. DRBD notices a dead link only after a timeout. */
-    public Optional<Instant> since() {
-        return Stream.of(toWinner, toLoser)
-                .flatMap(peer -> Stream.ofNullable(peer.lastInSyncAt()))
-                .min(Instant::compareTo)
-                .map(noticed -> noticed.minus(SiteLink.NOTICED_WITHIN));
-    }
+  /** A time before the first diverged write. DRBD notices a dead link only after a timeout. */
+  public Optional<Instant> since() {
+    return Stream.of(toWinner, toLoser)
+        .flatMap(peer -> Stream.ofNullable(peer.lastInSyncAt()))
+        .min(Instant::compareTo)
+        .map(noticed -> noticed.minus(SiteLink.NOTICED_WITHIN));
+  }
 
-    /** Whether a VM may still write to the loser. */
-    public boolean isGrowing() {
-        return !loser.state().role().is(Role.SECONDARY);
-    }
+  /** Whether a VM may still write to the loser. */
+  public boolean isGrowing() {
+    return !loser.state().role().is(Role.SECONDARY);
+  }
 
-    /**
-     * An agent discards only a resource with one volume, whose UUIDs it can compare with the
-     * approved ones.
-     */
-    DrbdCommand discard(boolean byAgent) {
-        return byAgent && toWinner.volumes().size() == 1
-                ? DrbdCommand.discard(
-                        loser,
-                        toWinner,
-                        generations(toWinner).getFirst(),
-                        generations(toLoser).getFirst())
-                : DrbdCommand.discardManually(loser);
-    }
+  /**
+   * An agent discards only a resource with one volume, whose UUIDs it can compare with the approved
+   * ones.
+   */
+  DrbdCommand discard(boolean byAgent) {
+    return byAgent && toWinner.volumes().size() == 1
+        ? DrbdCommand.discard(
+            loser, toWinner, generations(toWinner).getFirst(), generations(toLoser).getFirst())
+        : DrbdCommand.discardManually(loser);
+  }
 
-    private static List<Generation> generations(Peer peer) {
-        return peer.volumes().stream()
-                .map(PeerVolume::generation)
-                .filter(Objects::nonNull)
-                .toList();
-    }
+  private static List<Generation> generations(Peer peer) {
+    return peer.volumes().stream().map(PeerVolume::generation).filter(Objects::nonNull).toList();
+  }
 }

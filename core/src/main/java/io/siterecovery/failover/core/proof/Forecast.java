@@ -9,29 +9,29 @@ import java.util.Optional;
  */
 public record Forecast<O extends Enum<O>>(O outcome, String why, Optional<Fix> fix) {
 
-    /** The outcome if the active site is lost, from the best to the worst. */
-    public enum Emergency {
-        UNATTENDED,
-        CONFIRMATION_NEEDED,
-        UNKNOWN,
-        DATA_AT_RISK,
-        NOT_RECOVERABLE
-    }
+  /** The outcome if the active site is lost, from the best to the worst. */
+  public enum Emergency {
+    UNATTENDED,
+    CONFIRMATION_NEEDED,
+    UNKNOWN,
+    DATA_AT_RISK,
+    NOT_RECOVERABLE
+  }
 
-    /** The outcome if the standby site or the link to it is lost, from the best to the worst. */
-    public enum StandbyLoss {
-        RUNS_ON,
-        UNKNOWN,
-        FREEZES
-    }
+  /** The outcome if the standby site or the link to it is lost, from the best to the worst. */
+  public enum StandbyLoss {
+    RUNS_ON,
+    UNKNOWN,
+    FREEZES
+  }
 
-    /**
-     * @param what an imperative that is the same for all disks with this cause
-     * @param command the shell command for this disk
-     */
-    public record Fix(String what, String command) {}
+  /**
+   * @param what an imperative that is the same for all disks with this cause
+   * @param command the shell command for this disk
+   */
+  public record Fix(String what, String command) {}
 
-    public static <O extends Enum<O>> Forecast<O> of(O outcome, String why) {
-        return new Forecast<>(outcome, why, Optional.empty());
-    }
+  public static <O extends Enum<O>> Forecast<O> of(O outcome, String why) {
+    return new Forecast<>(outcome, why, Optional.empty());
+  }
 }

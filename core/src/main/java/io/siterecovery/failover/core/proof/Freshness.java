@@ -13,40 +13,39 @@ import java.time.Instant;
  * lost.
  */
 public enum Freshness {
-    /**
-     * For decisions: an agent sends a heartbeat every second, and is unreachable after missing
-     * three.
-     */
-    PROOF(Duration.ofSeconds(3)),
-    /** For messages: a status that flapped with each late heartbeat would tell users nothing. */
-    REPORT(Duration.ofSeconds(10));
+  /**
+   * For decisions: an agent sends a heartbeat every second, and is unreachable after missing three.
+   */
+  PROOF(Duration.ofSeconds(3)),
+  /** For messages: a status that flapped with each late heartbeat would tell users nothing. */
+  REPORT(Duration.ofSeconds(10));
 
-    private final Duration maxAge;
+  private final Duration maxAge;
 
-    Freshness(Duration maxAge) {
-        this.maxAge = maxAge;
-    }
+  Freshness(Duration maxAge) {
+    this.maxAge = maxAge;
+  }
 
-    /**
-     * @param incarnation the run of the agent's stream to which the report belongs
-     */
-    public boolean isCurrent(Heartbeat heartbeat, String incarnation, Instant now) {
-        return switch (heartbeat) {
-            case Heartbeat.Missing _ -> false;
-            case Heartbeat.Received received ->
-                    received.complete()
-                            && received.incarnation().equals(incarnation)
-                            && isAlive(received.appendedAt(), now);
-        };
-    }
+  /**
+   * @param incarnation the run of the agent's stream to which the report belongs
+   */
+  public boolean isCurrent(Heartbeat heartbeat, String incarnation, Instant now) {
+    return switch (heartbeat) {
+      case Heartbeat.Missing _ -> false;
+      case Heartbeat.Received received ->
+          received.complete()
+              && received.incarnation().equals(incarnation)
+              && isAlive(received.appendedAt(), now);
+    };
+  }
 
-    /** Whether the agent runs, even if it cannot report any disks. */
-    public boolean isAlive(Instant lastReport, Instant now) {
-        return !until(lastReport).isBefore(now);
-    }
+  /** Whether the agent runs, even if it cannot report any disks. */
+  public boolean isAlive(Instant lastReport, Instant now) {
+    return !until(lastReport).isBefore(now);
+  }
 
-    /** When facts received at {@code lastReport} expire if no heartbeat follows. */
-    public Instant until(Instant lastReport) {
-        return lastReport.plus(maxAge);
-    }
+  /** When facts received at {@code lastReport} expire if no heartbeat follows. */
+  public Instant until(Instant lastReport) {
+    return lastReport.plus(maxAge);
+  }
 }

@@ -16,31 +16,29 @@ import java.util.Set;
  */
 public final class MismatchedVolumes {
 
-    private record Disk(String vm, String claim) {}
+  private record Disk(String vm, String claim) {}
 
-    public static List<ProofGap> of(Replication replication) {
-        Map<Disk, List<GroupVolume>> disks = new LinkedHashMap<>();
-        for (GroupVolume volume : replication.volumes()) {
-            if (volume.resource().isPresent()) {
-                disks.computeIfAbsent(new Disk(volume.vm(), volume.pvc()), _ -> new ArrayList<>())
-                        .add(volume);
-            }
-        }
-        return disks.entrySet().stream()
-                .filter(disk -> disk.getValue().size() > 1)
-                .map(disk -> lack(disk.getKey(), disk.getValue()))
-                .toList();
+  public static List<ProofGap> of(Replication replication) {
+    Map<Disk, List<GroupVolume>> disks = new LinkedHashMap<>();
+    for (GroupVolume volume : replication.volumes()) {
+      if (volume.resource().isPresent()) {
+        disks
+            .computeIfAbsent(new Disk(volume.vm(), volume.pvc()), _ -> new ArrayList<>())
+            .add(volume);
+      }
     }
+    return disks.entrySet().stream()
+        .filter(disk -> disk.getValue().size() > 1)
+        .map(disk -> lack(disk.getKey(), disk.getValue()))
+        .toList();
+  }
 
-    private static ProofGap lack(Disk disk, List<GroupVolume> volumes) {
-        ReplicaIssue issue =
-                new ReplicaIssue.DifferentVolumes(
-                        disk.vm(),
-                        disk.claim(),
-                        volumes.getFirst().handle(),
-                        volumes.getLast().handle());
-        return new ProofGap(Set.of(disk.vm()), issue, false);
-    }
+  private static ProofGap lack(Disk disk, List<GroupVolume> volumes) {
+    ReplicaIssue issue =
+        new ReplicaIssue.DifferentVolumes(
+            disk.vm(), disk.claim(), volumes.getFirst().handle(), volumes.getLast().handle());
+    return new ProofGap(Set.of(disk.vm()), issue, false);
+  }
 
-    private MismatchedVolumes() {}
+  private MismatchedVolumes() {}
 }

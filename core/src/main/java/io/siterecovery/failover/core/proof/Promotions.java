@@ -18,44 +18,42 @@ import java.util.stream.Stream;
  */
 final class Promotions {
 
-    /** Why the replica must not be promoted now, as a clause; empty if it may be. */
-    static Optional<String> obstacle(NodeReport replica) {
-        List<Volume> disks = replica.state().volumes();
-        List<Peer> connected =
-                replica.state().peers().stream().filter(p -> p.connection().is(CONNECTED)).toList();
-        if (replica.isInUse()) {
-            return Optional.of("its disk is in use");
-        }
-        if (connected.stream().anyMatch(peer -> !peer.role().is(SECONDARY))) {
-            return Optional.of("a connected node may be writing");
-        }
-        if (disks.stream().allMatch(v -> v.disk().is(UP_TO_DATE))) {
-            return disks.stream().anyMatch(v -> Boolean.FALSE.equals(v.quorum()))
-                    ? Optional.empty()
-                    : Optional.of("it has not lost quorum");
-        }
-        // A forced disk overwrites its peers.
-        boolean newerPeer =
-                connected.stream()
-                        .flatMap(p -> p.volumes().stream())
-                        .anyMatch(v -> v.peerDisk().is(UP_TO_DATE));
-        return !newerPeer
-                        && disks.stream()
-                                .allMatch(v -> v.disk().is(UP_TO_DATE) || v.disk().is(CONSISTENT))
-                ? Optional.empty()
-                : Optional.of("its disk is not UpToDate");
+  /** Why the replica must not be promoted now, as a clause; empty if it may be. */
+  static Optional<String> obstacle(NodeReport replica) {
+    List<Volume> disks = replica.state().volumes();
+    List<Peer> connected =
+        replica.state().peers().stream().filter(p -> p.connection().is(CONNECTED)).toList();
+    if (replica.isInUse()) {
+      return Optional.of("its disk is in use");
     }
-
-    /** The chosen replica or, if it must not be promoted, a connected one that may be. */
-    static NodeReport instead(NodeReport chosen, TargetReplicas replicas) {
-        return Stream.concat(
-                        Stream.of(chosen),
-                        replicas.usable().stream()
-                                .filter(other -> LostPeers.isConnected(chosen, other.node())))
-                .filter(replica -> obstacle(replica).isEmpty())
-                .findFirst()
-                .orElse(chosen);
+    if (connected.stream().anyMatch(peer -> !peer.role().is(SECONDARY))) {
+      return Optional.of("a connected node may be writing");
     }
+    if (disks.stream().allMatch(v -> v.disk().is(UP_TO_DATE))) {
+      return disks.stream().anyMatch(v -> Boolean.FALSE.equals(v.quorum()))
+          ? Optional.empty()
+          : Optional.of("it has not lost quorum");
+    }
+    // A forced disk overwrites its peers.
+    boolean newerPeer =
+        connected.stream()
+            .flatMap(p -> p.volumes().stream())
+            .anyMatch(v -> v.peerDisk().is(UP_TO_DATE));
+    return !newerPeer
+            && disks.stream().allMatch(v -> v.disk().is(UP_TO_DATE) || v.disk().is(CONSISTENT))
+        ? Optional.empty()
+        : Optional.of("its disk is not UpToDate");
+  }
 
-    private Promotions() {}
+  /** The chosen replica or, if it must not be promoted, a connected one that may be. */
+  static NodeReport instead(NodeReport chosen, TargetReplicas replicas) {
+    return Stream.concat(
+            Stream.of(chosen),
+            replicas.usable().stream().filter(other -> LostPeers.isConnected(chosen, other.node())))
+        .filter(replica -> obstacle(replica).isEmpty())
+        .findFirst()
+        .orElse(chosen);
+  }
+
+  private Promotions() {}
 }

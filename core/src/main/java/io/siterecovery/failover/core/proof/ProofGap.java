@@ -14,25 +14,25 @@ import java.util.Set;
  */
 public record ProofGap(Set<String> vms, ReplicaIssue issue, boolean isTransient) {
 
-    public ProofGap {
-        vms = Set.copyOf(vms);
-    }
+  public ProofGap {
+    vms = Set.copyOf(vms);
+  }
 
-    /** A gap that concerns the whole group and may clear automatically. */
-    public static ProofGap transientForGroup(ReplicaIssue issue) {
-        return new ProofGap(Set.of(), issue, true);
-    }
+  /** A gap that concerns the whole group and may clear automatically. */
+  public static ProofGap transientForGroup(ReplicaIssue issue) {
+    return new ProofGap(Set.of(), issue, true);
+  }
 
-    public static List<ReplicaIssue> issues(List<ProofGap> gaps) {
-        return gaps.stream().map(ProofGap::issue).toList();
-    }
+  public static List<ReplicaIssue> issues(List<ProofGap> gaps) {
+    return gaps.stream().map(ProofGap::issue).toList();
+  }
 
-    /** The message for users. */
-    public String message() {
-        return ReplicaMessages.of(issue);
-    }
+  /** The message for users. */
+  public String message() {
+    return ReplicaMessages.of(issue);
+  }
 
-    public boolean concerns(String vm) {
-        return vms.isEmpty() || vms.contains(vm);
-    }
+  public boolean concerns(String vm) {
+    return vms.isEmpty() || vms.contains(vm);
+  }
 }

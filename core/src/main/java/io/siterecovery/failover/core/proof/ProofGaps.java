@@ -14,33 +14,33 @@ import java.util.Set;
  */
 final class ProofGaps {
 
-    private final Map<ReplicaIssue, ProofGap> all = new LinkedHashMap<>();
+  private final Map<ReplicaIssue, ProofGap> all = new LinkedHashMap<>();
 
-    void add(ProofGap gap) {
-        all.merge(gap.issue(), gap, ProofGaps::both);
-    }
+  void add(ProofGap gap) {
+    all.merge(gap.issue(), gap, ProofGaps::both);
+  }
 
-    void add(Set<String> vms, ReplicaIssue issue, boolean mayPass) {
-        add(new ProofGap(vms, issue, mayPass));
-    }
+  void add(Set<String> vms, ReplicaIssue issue, boolean mayPass) {
+    add(new ProofGap(vms, issue, mayPass));
+  }
 
-    void addAll(Collection<ProofGap> gaps) {
-        gaps.forEach(this::add);
-    }
+  void addAll(Collection<ProofGap> gaps) {
+    gaps.forEach(this::add);
+  }
 
-    boolean isEmpty() {
-        return all.isEmpty();
-    }
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
 
-    List<ProofGap> toList() {
-        return List.copyOf(all.values());
-    }
+  List<ProofGap> toList() {
+    return List.copyOf(all.values());
+  }
 
-    private static ProofGap both(ProofGap one, ProofGap other) {
-        Set<String> vms = new HashSet<>(one.vms());
-        vms.addAll(other.vms());
-        boolean wholeGroup = one.vms().isEmpty() || other.vms().isEmpty();
-        return new ProofGap(
-                wholeGroup ? Set.of() : vms, one.issue(), one.isTransient() && other.isTransient());
-    }
+  private static ProofGap both(ProofGap one, ProofGap other) {
+    Set<String> vms = new HashSet<>(one.vms());
+    vms.addAll(other.vms());
+    boolean wholeGroup = one.vms().isEmpty() || other.vms().isEmpty();
+    return new ProofGap(
+        wholeGroup ? Set.of() : vms, one.issue(), one.isTransient() && other.isTransient());
+  }
 }

@@ -21,103 +21,90 @@ import java.util.stream.Stream;
  */
 record RemainingReplication(Replication all, TargetReplicas replicas) {
 
-    Replication of(String resource) {
-        LostPeers lostPeers = replicas.lostPeers();
-        Stream<String> passedOver =
-                replicas.hasEnoughUsable()
-                        ? Stream.of(
-                                        replicas.problems().stream().map(Problem::node),
-                                        resyncing(),
-                                        isolated())
-                                .flatMap(nodes -> nodes)
-                        : replicas.hostsWithPermanentProblems().stream();
-        Set<String> out =
-                Stream.of(
-                                passedOver,
-                                lostPeers.cutOff().map(NodeReport::node),
-                                lostPeers.peersWithoutReport().stream())
-                        .flatMap(nodes -> nodes)
-                        .collect(Collectors.toSet());
-        return new Replication(
-                all.volumes().stream()
-                        .filter(v -> v.resource().filter(resource::equals).isPresent())
-                        .toList(),
-                all.reports().stream()
-                        .filter(r -> !out.contains(r.node()))
-                        .map(this::asConfirmed)
-                        .toList(),
-                Stream.concat(all.removed().stream(), out.stream()).collect(Collectors.toSet()));
-    }
+  Replication of(String resource) {
+    LostPeers lostPeers = replicas.lostPeers();
+    Stream<String> passedOver =
+        replicas.hasEnoughUsable()
+            ? Stream.of(replicas.problems().stream().map(Problem::node), resyncing(), isolated())
+                .flatMap(nodes -> nodes)
+            : replicas.hostsWithPermanentProblems().stream();
+    Set<String> out =
+        Stream.of(
+                passedOver,
+                lostPeers.cutOff().map(NodeReport::node),
+                lostPeers.peersWithoutReport().stream())
+            .flatMap(nodes -> nodes)
+            .collect(Collectors.toSet());
+    return new Replication(
+        all.volumes().stream()
+            .filter(v -> v.resource().filter(resource::equals).isPresent())
+            .toList(),
+        all.reports().stream().filter(r -> !out.contains(r.node())).map(this::asConfirmed).toList(),
+        Stream.concat(all.removed().stream(), out.stream()).collect(Collectors.toSet()));
+  }
 
-    /** Nodes whose disks are incomplete while another usable replica of the target is complete. */
-    private Stream<String> resyncing() {
-        List<String> incomplete =
-                replicas.usable().stream()
-                        .filter(r -> !isComplete(r))
-                        .map(NodeReport::node)
-                        .toList();
-        return incomplete.size() < replicas.usable().size() ? incomplete.stream() : Stream.empty();
-    }
+  /** Nodes whose disks are incomplete while another usable replica of the target is complete. */
+  private Stream<String> resyncing() {
+    List<String> incomplete =
+        replicas.usable().stream().filter(r -> !isComplete(r)).map(NodeReport::node).toList();
+    return incomplete.size() < replicas.usable().size() ? incomplete.stream() : Stream.empty();
+  }
 
-    /**
-     * Nodes that have lost every peer and cannot write, while a usable replica still has the
-     * source.
-     */
-    private Stream<String> isolated() {
-        if (replicas.usable().stream().noneMatch(replicas::isConnectedToSource)) {
-            return Stream.empty();
-        }
-        return replicas.usable().stream()
-                .filter(r -> !replicas.acceptsWrites(r))
-                .filter(
-                        r ->
-                                r.state().peers().stream()
-                                        .noneMatch(p -> p.connection().is(CONNECTED)))
-                .map(NodeReport::node);
+  /**
+   * Nodes that have lost every peer and cannot write, while a usable replica still has the source.
+   */
+  private Stream<String> isolated() {
+    if (replicas.usable().stream().noneMatch(replicas::isConnectedToSource)) {
+      return Stream.empty();
     }
+    return replicas.usable().stream()
+        .filter(r -> !replicas.acceptsWrites(r))
+        .filter(r -> r.state().peers().stream().noneMatch(p -> p.connection().is(CONNECTED)))
+        .map(NodeReport::node);
+  }
 
-    private boolean isComplete(NodeReport report) {
-        return replicas.disks(report).allMatch(disk -> disk.disk().is(UP_TO_DATE));
-    }
+  private boolean isComplete(NodeReport report) {
+    return replicas.disks(report).allMatch(disk -> disk.disk().is(UP_TO_DATE));
+  }
 
-    /** Reports a Consistent disk as UpToDate if a user's confirmation is enough to use it. */
-    private NodeReport asConfirmed(NodeReport report) {
-        if (!replicas.usable().contains(report) || !replicas.mayBeForced(report)) {
-            return report;
-        }
-        DrbdResourceState state = report.state();
-        List<Volume> sure =
-                state.volumes().stream()
-                        .map(
-                                v ->
-                                        v.disk().is(DISKLESS)
-                                                ? v
-                                                : new Volume(
-                                                        v.volume(),
-                                                        Word.of(UP_TO_DATE),
-                                                        true,
-                                                        v.open(),
-                                                        v.sizeBytes(),
-                                                        v.upperPending()))
-                        .toList();
-        return new NodeReport(
-                report.cluster(),
-                report.siteId(),
-                report.node(),
-                new DrbdResourceState(
-                        state.node(),
-                        state.resource(),
-                        state.incarnation(),
-                        state.sequence(),
-                        state.observedAt(),
-                        state.role(),
-                        List.of("no"),
-                        state.forceIoFailures(),
-                        state.mayPromote(),
-                        state.promotionScore(),
-                        sure,
-                        state.peers()),
-                report.heartbeat(),
-                report.acknowledgedOffset());
+  /** Reports a Consistent disk as UpToDate if a user's confirmation is enough to use it. */
+  private NodeReport asConfirmed(NodeReport report) {
+    if (!replicas.usable().contains(report) || !replicas.mayBeForced(report)) {
+      return report;
     }
+    DrbdResourceState state = report.state();
+    List<Volume> sure =
+        state.volumes().stream()
+            .map(
+                v ->
+                    v.disk().is(DISKLESS)
+                        ? v
+                        : new Volume(
+                            v.volume(),
+                            Word.of(UP_TO_DATE),
+                            true,
+                            v.open(),
+                            v.sizeBytes(),
+                            v.upperPending()))
+            .toList();
+    return new NodeReport(
+        report.cluster(),
+        report.siteId(),
+        report.node(),
+        new DrbdResourceState(
+            state.node(),
+            state.resource(),
+            state.incarnation(),
+            state.sequence(),
+            state.observedAt(),
+            state.role(),
+            List.of("no"),
+            state.forceIoFailures(),
+            state.mayPromote(),
+            state.promotionScore(),
+            sure,
+            state.peers()),
+        report.heartbeat(),
+        report.acknowledgedOffset());
+  }
 }

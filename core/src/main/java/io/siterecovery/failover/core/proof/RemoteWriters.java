@@ -20,29 +20,26 @@ import java.util.TreeSet;
  */
 public final class RemoteWriters {
 
-    /** The writing nodes, by VM. */
-    public static Map<String, Set<String>> seenFrom(ClusterId site, Replication all, Instant now) {
-        Map<String, Set<String>> writers = new TreeMap<>();
-        for (NodeReport own : all.reports()) {
-            if (!own.cluster().equals(site) || !own.isCurrentAt(now, Freshness.REPORT)) {
-                continue;
-            }
-            String resource = own.state().resource();
-            for (Peer peer : own.state().peers()) {
-                if (peer.connection().is(CONNECTED)
-                        && peer.role().is(PRIMARY)
-                        && all.reportsOf(resource, site).stream()
-                                .noneMatch(r -> r.node().equals(peer.name()))) {
-                    all.vmsOf(resource)
-                            .forEach(
-                                    vm ->
-                                            writers.computeIfAbsent(vm, _ -> new TreeSet<>())
-                                                    .add(peer.name()));
-                }
-            }
+  /** The writing nodes, by VM. */
+  public static Map<String, Set<String>> seenFrom(ClusterId site, Replication all, Instant now) {
+    Map<String, Set<String>> writers = new TreeMap<>();
+    for (NodeReport own : all.reports()) {
+      if (!own.cluster().equals(site) || !own.isCurrentAt(now, Freshness.REPORT)) {
+        continue;
+      }
+      String resource = own.state().resource();
+      for (Peer peer : own.state().peers()) {
+        if (peer.connection().is(CONNECTED)
+            && peer.role().is(PRIMARY)
+            && all.reportsOf(resource, site).stream()
+                .noneMatch(r -> r.node().equals(peer.name()))) {
+          all.vmsOf(resource)
+              .forEach(vm -> writers.computeIfAbsent(vm, _ -> new TreeSet<>()).add(peer.name()));
         }
-        return writers;
+      }
     }
+    return writers;
+  }
 
-    private RemoteWriters() {}
+  private RemoteWriters() {}
 }

@@ -32,355 +32,334 @@ import java.util.stream.Stream;
  * @param targets the last reports of the target
  */
 record SiteLink(
-        List<NodeReport> sources, List<NodeReport> targets, Freshness freshness, Instant now) {
+    List<NodeReport> sources, List<NodeReport> targets, Freshness freshness, Instant now) {
 
-    /**
-     * DRBD calls a dead link Connected for up to two ping intervals and a ping timeout: 20.5 s with
-     * its defaults. The agent's figures are up to 5 s old.
-     */
-    static final Duration NOTICED_WITHIN = Duration.ofSeconds(30);
+  /**
+   * DRBD calls a dead link Connected for up to two ping intervals and a ping timeout: 20.5 s with
+   * its defaults. The agent's figures are up to 5 s old.
+   */
+  static final Duration NOTICED_WITHIN = Duration.ofSeconds(30);
 
-    /** The report of a demotion still has old figures. The agent reads new ones at once. */
-    private static final Duration FIGURES_FOLLOW = Duration.ofMillis(500);
+  /** The report of a demotion still has old figures. The agent reads new ones at once. */
+  private static final Duration FIGURES_FOLLOW = Duration.ofMillis(500);
 
-    static SiteLink of(
-            Replication replication,
-            String resource,
-            ClusterId source,
-            ClusterId target,
-            Instant now) {
-        return new SiteLink(
-                replication.reportsOf(resource, source),
-                replication.reportsOf(resource, target),
-                Freshness.PROOF,
-                now);
-    }
+  static SiteLink of(
+      Replication replication, String resource, ClusterId source, ClusterId target, Instant now) {
+    return new SiteLink(
+        replication.reportsOf(resource, source),
+        replication.reportsOf(resource, target),
+        Freshness.PROOF,
+        now);
+  }
 
-    /** Whether every write is acknowledged only when the target has it. */
-    boolean isSynchronous() {
-        List<Peer> links =
-                Stream.concat(
-                                targets.stream()
-                                        .filter(NodeReport::hasDisk)
-                                        .flatMap(r -> r.state().peers().stream())
-                                        .filter(peer -> !isAmong(peer.name(), targets)),
-                                sources.stream().flatMap(this::linksToTarget))
-                        .toList();
-        return !links.isEmpty() && links.stream().allMatch(peer -> "C".equals(peer.protocol()));
-    }
+  /** Whether every write is acknowledged only when the target has it. */
+  boolean isSynchronous() {
+    List<Peer> links =
+        Stream.concat(
+                targets.stream()
+                    .filter(NodeReport::hasDisk)
+                    .flatMap(r -> r.state().peers().stream())
+                    .filter(peer -> !isAmong(peer.name(), targets)),
+                sources.stream().flatMap(this::linksToTarget))
+            .toList();
+    return !links.isEmpty() && links.stream().allMatch(peer -> "C".equals(peer.protocol()));
+  }
 
-    /** Whether the source last reported a complete replica at the target that gets all writes. */
-    boolean isReplicating() {
-        List<NodeReport> writers = writers();
-        return !writers.isEmpty()
-                && writers.stream().allMatch(w -> linksToTarget(w).anyMatch(SiteLink::replicates));
-    }
+  /** Whether the source last reported a complete replica at the target that gets all writes. */
+  boolean isReplicating() {
+    List<NodeReport> writers = writers();
+    return !writers.isEmpty()
+        && writers.stream().allMatch(w -> linksToTarget(w).anyMatch(SiteLink::replicates));
+  }
 
-    /** Whether the source last reported that no complete replica at the target gets its writes. */
-    boolean isInterrupted() {
-        return !writers().isEmpty() && !isReplicating();
-    }
+  /** Whether the source last reported that no complete replica at the target gets its writes. */
+  boolean isInterrupted() {
+    return !writers().isEmpty() && !isReplicating();
+  }
 
-    private static boolean replicates(Peer peer) {
-        return isConnected(peer)
-                && !MarkedLink.hidesWrites(peer)
-                && !peer.volumes().isEmpty()
-                && peer.volumes().stream()
-                        .allMatch(v -> v.peerDisk().is(UP_TO_DATE) && !v.replication().is(AHEAD));
-    }
+  private static boolean replicates(Peer peer) {
+    return isConnected(peer)
+        && !MarkedLink.hidesWrites(peer)
+        && !peer.volumes().isEmpty()
+        && peer.volumes().stream()
+            .allMatch(v -> v.peerDisk().is(UP_TO_DATE) && !v.replication().is(AHEAD));
+  }
 
-    /**
-     * Whether the target has every acknowledged write, given that it has kept its quorum.
-     *
-     * <p>That quorum is not enough if the source had one too, through a node that both sites reach.
-     * The source then writes on after a link cut, and can fail before DRBD marks the target as
-     * Outdated. An Inconsistent replica also votes, so the source may have written with it alone.
-     */
-    boolean sourceCouldNotWriteAlone() {
-        List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
-        boolean layoutAllows =
-                reporting(targets).stream()
-                        .filter(NodeReport::hasDisk)
-                        .anyMatch(
-                                r ->
-                                        QuorumVotes.of(r, all)
-                                                .isPossibleAmong(node -> !isAmong(node, targets)));
-        boolean seenAlone =
-                sources.stream()
-                        .filter(r -> r.state().role().is(PRIMARY))
-                        .filter(r -> QuorumVotes.of(r, all).hasQuorum())
-                        .anyMatch(r -> linksToTarget(r).noneMatch(SiteLink::isConnected));
-        return isSourceKnown()
-                && isSynchronous()
-                && hasTargetDisk()
-                && !layoutAllows
-                && !seenAlone
-                && !bypassedAReplica()
-                && !hidesWrites()
-                && !anyInconsistent();
-    }
+  /**
+   * Whether the target has every acknowledged write, given that it has kept its quorum.
+   *
+   * <p>That quorum is not enough if the source had one too, through a node that both sites reach.
+   * The source then writes on after a link cut, and can fail before DRBD marks the target as
+   * Outdated. An Inconsistent replica also votes, so the source may have written with it alone.
+   */
+  boolean sourceCouldNotWriteAlone() {
+    List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
+    boolean layoutAllows =
+        reporting(targets).stream()
+            .filter(NodeReport::hasDisk)
+            .anyMatch(r -> QuorumVotes.of(r, all).isPossibleAmong(node -> !isAmong(node, targets)));
+    boolean seenAlone =
+        sources.stream()
+            .filter(r -> r.state().role().is(PRIMARY))
+            .filter(r -> QuorumVotes.of(r, all).hasQuorum())
+            .anyMatch(r -> linksToTarget(r).noneMatch(SiteLink::isConnected));
+    return isSourceKnown()
+        && isSynchronous()
+        && hasTargetDisk()
+        && !layoutAllows
+        && !seenAlone
+        && !bypassedAReplica()
+        && !hidesWrites()
+        && !anyInconsistent();
+  }
 
-    /**
-     * Whether the source last wrote to one replica of the target, but not to another usable one.
-     */
-    private boolean bypassedAReplica() {
-        List<NodeReport> usable = mayStartVms(reporting(targets)).toList();
-        return writers().stream()
-                .filter(writer -> linksToTarget(writer).anyMatch(SiteLink::isConnected))
-                .flatMap(writer -> links(writer, usable))
-                .anyMatch(peer -> !isConnected(peer) && outOfSync(peer) > 0);
-    }
+  /** Whether the source last wrote to one replica of the target, but not to another usable one. */
+  private boolean bypassedAReplica() {
+    List<NodeReport> usable = mayStartVms(reporting(targets)).toList();
+    return writers().stream()
+        .filter(writer -> linksToTarget(writer).anyMatch(SiteLink::isConnected))
+        .flatMap(writer -> links(writer, usable))
+        .anyMatch(peer -> !isConnected(peer) && outOfSync(peer) > 0);
+  }
 
-    /** Reports of a lost site can be lost with Kafka's data. */
-    private boolean isSourceKnown() {
-        return !sources.isEmpty() && sources.stream().noneMatch(r -> r.state().volumes().isEmpty());
-    }
+  /** Reports of a lost site can be lost with Kafka's data. */
+  private boolean isSourceKnown() {
+    return !sources.isEmpty() && sources.stream().noneMatch(r -> r.state().volumes().isEmpty());
+  }
 
-    private boolean anyInconsistent() {
-        return Stream.concat(
-                        reporting(targets).stream()
-                                .flatMap(r -> r.state().volumes().stream())
-                                .map(Volume::disk),
-                        sources.stream()
-                                .flatMap(this::linksToReportingTarget)
-                                .flatMap(p -> p.volumes().stream())
-                                .map(PeerVolume::peerDisk))
-                .anyMatch(disk -> disk.is(INCONSISTENT));
-    }
+  private boolean anyInconsistent() {
+    return Stream.concat(
+            reporting(targets).stream()
+                .flatMap(r -> r.state().volumes().stream())
+                .map(Volume::disk),
+            sources.stream()
+                .flatMap(this::linksToReportingTarget)
+                .flatMap(p -> p.volumes().stream())
+                .map(PeerVolume::peerDisk))
+        .anyMatch(disk -> disk.is(INCONSISTENT));
+  }
 
-    /**
-     * Whether a stop of the VMs leaves all writes at the target: the sites are connected, and no
-     * unreachable node of the source can have writes of its own.
-     */
-    boolean drainsOnStop() {
-        List<NodeReport> disks = reporting(sources).stream().filter(NodeReport::hasDisk).toList();
-        boolean connected =
-                reporting(targets).stream()
-                        .filter(NodeReport::hasDisk)
-                        .anyMatch(t -> disks.stream().anyMatch(s -> areConnected(s, t)));
-        return connected
-                && !hidesWrites()
-                && unreachableDisks().allMatch(this::hasNoWritesOfItsOwn);
-    }
+  /**
+   * Whether a stop of the VMs leaves all writes at the target: the sites are connected, and no
+   * unreachable node of the source can have writes of its own.
+   */
+  boolean drainsOnStop() {
+    List<NodeReport> disks = reporting(sources).stream().filter(NodeReport::hasDisk).toList();
+    boolean connected =
+        reporting(targets).stream()
+            .filter(NodeReport::hasDisk)
+            .anyMatch(t -> disks.stream().anyMatch(s -> areConnected(s, t)));
+    return connected && !hidesWrites() && unreachableDisks().allMatch(this::hasNoWritesOfItsOwn);
+  }
 
-    /** Whether the source has blocks for the target that no resync is going to copy. */
-    private boolean hidesWrites() {
-        return sources.stream()
-                .anyMatch(
-                        source ->
-                                linksToTarget(source)
-                                        .anyMatch(
-                                                peer ->
-                                                        MarkedLink.hidesWrites(peer)
-                                                                || MarkedLink.of(source, peer)
-                                                                        .isPresent()));
-    }
-
-    /** Its agent may have died before the node became Primary, so its last role proves nothing. */
-    private boolean hasNoWritesOfItsOwn(NodeReport unheard) {
-        List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
-        List<NodeReport> reporting = reporting(all);
-        return isSynchronous()
-                && (reporting.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
-                        || reporting.stream()
-                                .noneMatch(
-                                        r ->
-                                                QuorumVotes.of(r, all)
-                                                        .isPossibleAmong(
-                                                                node ->
-                                                                        !isAmong(
-                                                                                node, reporting))));
-    }
-
-    /**
-     * An upper bound of the bytes that the target lacks. There is one only if every node of the
-     * source has stopped writing, has noticed the loss of the target, and has counted since.
-     */
-    Optional<Long> bound() {
-        List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
-        boolean counted =
-                !disks.isEmpty()
-                        && hasTargetDisk()
-                        && sources.stream().allMatch(this::isIdle)
-                        && disks.stream().allMatch(d -> linksToTarget(d).findAny().isPresent())
-                        && disks.stream()
-                                .flatMap(this::linksToTarget)
-                                .allMatch(SiteLink::isCounted);
-        return counted
-                ? disks.stream()
-                        .flatMap(this::linksToTarget)
-                        .map(p -> outOfSync(p) + Objects.requireNonNull(p.apInFlightBytes()))
-                        .max(Long::compare)
-                : Optional.empty();
-    }
-
-    boolean isIdle(NodeReport report) {
-        return report.isCurrentAt(now, freshness)
-                && report.state().role().is(SECONDARY)
-                && !lastReported(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));
-    }
-
-    /**
-     * A node that was restarted has forgotten what was in flight. Its agent then has no time of the
-     * last sync either.
-     */
-    private static boolean isCounted(Peer peer) {
-        return !isConnected(peer)
-                && peer.lastInSyncAt() != null
-                && peer.apInFlightBytes() != null
-                && !peer.volumes().isEmpty()
-                && peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null);
-    }
-
-    /** The bytes that the source last counted as missing at the target. This is no upper bound. */
-    long measured() {
-        return writers().stream()
-                .flatMap(this::linksToTarget)
-                .mapToLong(SiteLink::outOfSync)
-                .max()
-                .orElse(0);
-    }
-
-    static long outOfSync(Peer peer) {
-        return peer.volumes().stream()
-                .mapToLong(v -> Objects.requireNonNullElse(v.outOfSyncBytes(), 0L))
-                .sum();
-    }
-
-    /** A time at which the target is known to have had all writes; empty if none is known. */
-    Optional<Instant> lastInSync() {
-        return earliest(writers().stream().map(this::lastInSync).toList())
-                .map(at -> at.minus(NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
-    }
-
-    /** A VM can start from the replica that has the least data, so that one counts. */
-    private Optional<Instant> lastInSync(NodeReport writer) {
-        List<NodeReport> replicas = hasTargetDisk() ? reporting(targets) : targets;
-        List<Optional<Instant>> each =
-                mayStartVms(replicas).map(r -> lastInSync(writer, withPeers(r, replicas))).toList();
-        return each.isEmpty() ? lastInSync(writer, replicas) : earliest(each);
-    }
-
-    private Stream<NodeReport> mayStartVms(List<NodeReport> replicas) {
-        DataAge age = new DataAge(sources, () -> sources, now);
-        List<NodeReport> complete = replicas.stream().filter(SiteLink::isComplete).toList();
-        return complete.stream()
-                .filter(
-                        one ->
-                                complete.stream()
-                                        .noneMatch(
-                                                other ->
-                                                        !other.node().equals(one.node())
-                                                                && age.isOlder(one, other)));
-    }
-
-    private static boolean isComplete(NodeReport replica) {
-        return replica.hasDisk()
-                && replica.state().volumes().stream()
-                        .allMatch(v -> v.disk().is(UP_TO_DATE) || v.disk().is(CONSISTENT));
-    }
-
-    /** Replicas that are connected share their newest data. */
-    private static List<NodeReport> withPeers(NodeReport replica, List<NodeReport> all) {
-        return all.stream()
-                .filter(r -> r.node().equals(replica.node()) || areConnected(r, replica))
-                .toList();
-    }
-
-    private static Optional<Instant> earliest(List<Optional<Instant>> times) {
-        return times.contains(Optional.<Instant>empty())
-                ? Optional.empty()
-                : times.stream().flatMap(Optional::stream).min(Instant::compareTo);
-    }
-
-    private static Optional<Instant> lastInSync(NodeReport writer, List<NodeReport> replicas) {
-        return links(writer, replicas)
-                .flatMap(
+  /** Whether the source has blocks for the target that no resync is going to copy. */
+  private boolean hidesWrites() {
+    return sources.stream()
+        .anyMatch(
+            source ->
+                linksToTarget(source)
+                    .anyMatch(
                         peer ->
-                                Boolean.TRUE.equals(peer.inSync())
-                                        ? Stream.of(lastReported(writer))
-                                        : Stream.ofNullable(peer.lastInSyncAt())
-                                                .map(at -> at.minus(clockAhead(writer))))
-                .max(Instant::compareTo);
-    }
+                            MarkedLink.hidesWrites(peer)
+                                || MarkedLink.of(source, peer).isPresent()));
+  }
 
-    /** The heartbeats of a later run of the agent say nothing about this report. */
-    static Instant lastReported(NodeReport report) {
-        return report.heartbeat() instanceof Heartbeat.Received heartbeat
-                        && heartbeat.complete()
-                        && heartbeat.incarnation().equals(report.state().incarnation())
-                ? heartbeat.appendedAt()
-                : observedAt(report);
-    }
+  /** Its agent may have died before the node became Primary, so its last role proves nothing. */
+  private boolean hasNoWritesOfItsOwn(NodeReport unheard) {
+    List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
+    List<NodeReport> reporting = reporting(all);
+    return isSynchronous()
+        && (reporting.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
+            || reporting.stream()
+                .noneMatch(
+                    r ->
+                        QuorumVotes.of(r, all).isPossibleAmong(node -> !isAmong(node, reporting))));
+  }
 
-    private static Instant observedAt(NodeReport report) {
-        return report.state().observedAt().minus(clockAhead(report));
-    }
+  /**
+   * An upper bound of the bytes that the target lacks. There is one only if every node of the
+   * source has stopped writing, has noticed the loss of the target, and has counted since.
+   */
+  Optional<Long> bound() {
+    List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
+    boolean counted =
+        !disks.isEmpty()
+            && hasTargetDisk()
+            && sources.stream().allMatch(this::isIdle)
+            && disks.stream().allMatch(d -> linksToTarget(d).findAny().isPresent())
+            && disks.stream().flatMap(this::linksToTarget).allMatch(SiteLink::isCounted);
+    return counted
+        ? disks.stream()
+            .flatMap(this::linksToTarget)
+            .map(p -> outOfSync(p) + Objects.requireNonNull(p.apInFlightBytes()))
+            .max(Long::compare)
+        : Optional.empty();
+  }
 
-    /** A lower bound of how far the node's clock is ahead of Kafka's. A slow clock errs safely. */
-    private static Duration clockAhead(NodeReport report) {
-        Instant appended = report.reportedAt();
-        Instant observed = report.state().observedAt();
-        return observed.isAfter(appended) ? Duration.between(appended, observed) : Duration.ZERO;
-    }
+  boolean isIdle(NodeReport report) {
+    return report.isCurrentAt(now, freshness)
+        && report.state().role().is(SECONDARY)
+        && !lastReported(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));
+  }
 
-    /**
-     * The nodes that count the writes of the source: its Primary disk, or else all its disks. A
-     * Secondary can be in sync with the target while both lack writes.
-     */
-    private List<NodeReport> writers() {
-        List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
-        List<NodeReport> all =
-                disks.isEmpty()
-                        ? sources.stream().filter(r -> !r.state().volumes().isEmpty()).toList()
-                        : disks;
-        List<NodeReport> primaries =
-                all.stream().filter(r -> r.state().role().is(PRIMARY)).toList();
-        return primaries.isEmpty() ? all : primaries;
-    }
+  /**
+   * A node that was restarted has forgotten what was in flight. Its agent then has no time of the
+   * last sync either.
+   */
+  private static boolean isCounted(Peer peer) {
+    return !isConnected(peer)
+        && peer.lastInSyncAt() != null
+        && peer.apInFlightBytes() != null
+        && !peer.volumes().isEmpty()
+        && peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null);
+  }
 
-    /** Whether the nodes of the source that may write are all reporting. */
-    boolean areWritersReporting() {
-        List<NodeReport> writers = writers();
-        return !writers.isEmpty() && reporting(writers).size() == writers.size();
-    }
+  /** The bytes that the source last counted as missing at the target. This is no upper bound. */
+  long measured() {
+    return writers().stream()
+        .flatMap(this::linksToTarget)
+        .mapToLong(SiteLink::outOfSync)
+        .max()
+        .orElse(0);
+  }
 
-    private boolean hasTargetDisk() {
-        return reporting(targets).stream().anyMatch(NodeReport::hasDisk);
-    }
+  static long outOfSync(Peer peer) {
+    return peer.volumes().stream()
+        .mapToLong(v -> Objects.requireNonNullElse(v.outOfSyncBytes(), 0L))
+        .sum();
+  }
 
-    private Stream<NodeReport> unreachableDisks() {
-        return sources.stream()
-                .filter(r -> r.hasDisk() || r.state().volumes().isEmpty())
-                .filter(r -> !r.isCurrentAt(now, freshness));
-    }
+  /** A time at which the target is known to have had all writes; empty if none is known. */
+  Optional<Instant> lastInSync() {
+    return earliest(writers().stream().map(this::lastInSync).toList())
+        .map(at -> at.minus(NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
+  }
 
-    private Stream<Peer> linksToTarget(NodeReport source) {
-        return links(source, targets);
-    }
+  /** A VM can start from the replica that has the least data, so that one counts. */
+  private Optional<Instant> lastInSync(NodeReport writer) {
+    List<NodeReport> replicas = hasTargetDisk() ? reporting(targets) : targets;
+    List<Optional<Instant>> each =
+        mayStartVms(replicas).map(r -> lastInSync(writer, withPeers(r, replicas))).toList();
+    return each.isEmpty() ? lastInSync(writer, replicas) : earliest(each);
+  }
 
-    private Stream<Peer> linksToReportingTarget(NodeReport source) {
-        return links(source, reporting(targets));
-    }
+  private Stream<NodeReport> mayStartVms(List<NodeReport> replicas) {
+    DataAge age = new DataAge(sources, () -> sources, now);
+    List<NodeReport> complete = replicas.stream().filter(SiteLink::isComplete).toList();
+    return complete.stream()
+        .filter(
+            one ->
+                complete.stream()
+                    .noneMatch(
+                        other -> !other.node().equals(one.node()) && age.isOlder(one, other)));
+  }
 
-    private static Stream<Peer> links(NodeReport from, List<NodeReport> to) {
-        return from.state().peers().stream()
-                .filter(p -> to.stream().anyMatch(t -> t.hasDisk() && t.node().equals(p.name())));
-    }
+  private static boolean isComplete(NodeReport replica) {
+    return replica.hasDisk()
+        && replica.state().volumes().stream()
+            .allMatch(v -> v.disk().is(UP_TO_DATE) || v.disk().is(CONSISTENT));
+  }
 
-    private List<NodeReport> reporting(List<NodeReport> reports) {
-        return reports.stream().filter(r -> r.isCurrentAt(now, freshness)).toList();
-    }
+  /** Replicas that are connected share their newest data. */
+  private static List<NodeReport> withPeers(NodeReport replica, List<NodeReport> all) {
+    return all.stream()
+        .filter(r -> r.node().equals(replica.node()) || areConnected(r, replica))
+        .toList();
+  }
 
-    private static boolean areConnected(NodeReport one, NodeReport other) {
-        return LostPeers.isConnected(one, other.node()) && LostPeers.isConnected(other, one.node());
-    }
+  private static Optional<Instant> earliest(List<Optional<Instant>> times) {
+    return times.contains(Optional.<Instant>empty())
+        ? Optional.empty()
+        : times.stream().flatMap(Optional::stream).min(Instant::compareTo);
+  }
 
-    private static boolean isConnected(Peer peer) {
-        return peer.connection().is(CONNECTED);
-    }
+  private static Optional<Instant> lastInSync(NodeReport writer, List<NodeReport> replicas) {
+    return links(writer, replicas)
+        .flatMap(
+            peer ->
+                Boolean.TRUE.equals(peer.inSync())
+                    ? Stream.of(lastReported(writer))
+                    : Stream.ofNullable(peer.lastInSyncAt())
+                        .map(at -> at.minus(clockAhead(writer))))
+        .max(Instant::compareTo);
+  }
 
-    private static boolean isAmong(String node, List<NodeReport> reports) {
-        return reports.stream().anyMatch(r -> r.node().equals(node));
-    }
+  /** The heartbeats of a later run of the agent say nothing about this report. */
+  static Instant lastReported(NodeReport report) {
+    return report.heartbeat() instanceof Heartbeat.Received heartbeat
+            && heartbeat.complete()
+            && heartbeat.incarnation().equals(report.state().incarnation())
+        ? heartbeat.appendedAt()
+        : observedAt(report);
+  }
+
+  private static Instant observedAt(NodeReport report) {
+    return report.state().observedAt().minus(clockAhead(report));
+  }
+
+  /** A lower bound of how far the node's clock is ahead of Kafka's. A slow clock errs safely. */
+  private static Duration clockAhead(NodeReport report) {
+    Instant appended = report.reportedAt();
+    Instant observed = report.state().observedAt();
+    return observed.isAfter(appended) ? Duration.between(appended, observed) : Duration.ZERO;
+  }
+
+  /**
+   * The nodes that count the writes of the source: its Primary disk, or else all its disks. A
+   * Secondary can be in sync with the target while both lack writes.
+   */
+  private List<NodeReport> writers() {
+    List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
+    List<NodeReport> all =
+        disks.isEmpty()
+            ? sources.stream().filter(r -> !r.state().volumes().isEmpty()).toList()
+            : disks;
+    List<NodeReport> primaries = all.stream().filter(r -> r.state().role().is(PRIMARY)).toList();
+    return primaries.isEmpty() ? all : primaries;
+  }
+
+  /** Whether the nodes of the source that may write are all reporting. */
+  boolean areWritersReporting() {
+    List<NodeReport> writers = writers();
+    return !writers.isEmpty() && reporting(writers).size() == writers.size();
+  }
+
+  private boolean hasTargetDisk() {
+    return reporting(targets).stream().anyMatch(NodeReport::hasDisk);
+  }
+
+  private Stream<NodeReport> unreachableDisks() {
+    return sources.stream()
+        .filter(r -> r.hasDisk() || r.state().volumes().isEmpty())
+        .filter(r -> !r.isCurrentAt(now, freshness));
+  }
+
+  private Stream<Peer> linksToTarget(NodeReport source) {
+    return links(source, targets);
+  }
+
+  private Stream<Peer> linksToReportingTarget(NodeReport source) {
+    return links(source, reporting(targets));
+  }
+
+  private static Stream<Peer> links(NodeReport from, List<NodeReport> to) {
+    return from.state().peers().stream()
+        .filter(p -> to.stream().anyMatch(t -> t.hasDisk() && t.node().equals(p.name())));
+  }
+
+  private List<NodeReport> reporting(List<NodeReport> reports) {
+    return reports.stream().filter(r -> r.isCurrentAt(now, freshness)).toList();
+  }
+
+  private static boolean areConnected(NodeReport one, NodeReport other) {
+    return LostPeers.isConnected(one, other.node()) && LostPeers.isConnected(other, one.node());
+  }
+
+  private static boolean isConnected(Peer peer) {
+    return peer.connection().is(CONNECTED);
+  }
+
+  private static boolean isAmong(String node, List<NodeReport> reports) {
+    return reports.stream().anyMatch(r -> r.node().equals(node));
+  }
 }

@@ -17,75 +17,75 @@ import java.util.stream.Stream;
  * @param hosts the node of each VMI, launcher pod and attachment, if it is known
  */
 public record SourceInspection(
-        List<String> instances,
-        List<String> launchers,
-        List<String> attachments,
-        Map<String, String> owners,
-        Map<String, String> hosts) {
+    List<String> instances,
+    List<String> launchers,
+    List<String> attachments,
+    Map<String, String> owners,
+    Map<String, String> hosts) {
 
-    public SourceInspection {
-        instances = List.copyOf(instances);
-        launchers = List.copyOf(launchers);
-        attachments = List.copyOf(attachments);
-        owners = Map.copyOf(owners);
-        hosts = Map.copyOf(hosts);
-    }
+  public SourceInspection {
+    instances = List.copyOf(instances);
+    launchers = List.copyOf(launchers);
+    attachments = List.copyOf(attachments);
+    owners = Map.copyOf(owners);
+    hosts = Map.copyOf(hosts);
+  }
 
-    public SourceInspection(
-            List<String> instances, List<String> launchers, List<String> attachments) {
-        this(instances, launchers, attachments, Map.of(), Map.of());
-    }
+  public SourceInspection(
+      List<String> instances, List<String> launchers, List<String> attachments) {
+    this(instances, launchers, attachments, Map.of(), Map.of());
+  }
 
-    public SourceInspection withoutHosts(Set<String> lost) {
-        return new SourceInspection(
-                instances.stream().filter(vm -> !guestIsOn(lost, vm)).toList(),
-                launchers.stream().filter(pod -> !lost.contains(host(pod))).toList(),
-                attachments.stream().filter(a -> !lost.contains(host(a))).toList(),
-                owners,
-                hosts);
-    }
+  public SourceInspection withoutHosts(Set<String> lost) {
+    return new SourceInspection(
+        instances.stream().filter(vm -> !guestIsOn(lost, vm)).toList(),
+        launchers.stream().filter(pod -> !lost.contains(host(pod))).toList(),
+        attachments.stream().filter(a -> !lost.contains(host(a))).toList(),
+        owners,
+        hosts);
+  }
 
-    /**
-     * KubeVirt names the node of a VMI only when its guest starts. Until then the nodes of its
-     * launcher pods decide.
-     */
-    private boolean guestIsOn(Set<String> lost, String vm) {
-        if (!host(vm).isEmpty()) {
-            return lost.contains(host(vm));
-        }
-        List<String> pods = launchers.stream().filter(pod -> vm.equals(owners.get(pod))).toList();
-        return !pods.isEmpty() && pods.stream().allMatch(pod -> lost.contains(host(pod)));
+  /**
+   * KubeVirt names the node of a VMI only when its guest starts. Until then the nodes of its
+   * launcher pods decide.
+   */
+  private boolean guestIsOn(Set<String> lost, String vm) {
+    if (!host(vm).isEmpty()) {
+      return lost.contains(host(vm));
     }
+    List<String> pods = launchers.stream().filter(pod -> vm.equals(owners.get(pod))).toList();
+    return !pods.isEmpty() && pods.stream().allMatch(pod -> lost.contains(host(pod)));
+  }
 
-    private String host(String name) {
-        return hosts.getOrDefault(name, "");
-    }
+  private String host(String name) {
+    return hosts.getOrDefault(name, "");
+  }
 
-    public SourceInspection without(Set<String> vms) {
-        return new SourceInspection(
-                instances.stream().filter(vm -> !vms.contains(vm)).toList(),
-                launchers.stream().filter(pod -> !vms.contains(owners.get(pod))).toList(),
-                attachments.stream().filter(a -> !vms.contains(owners.get(a))).toList(),
-                owners,
-                hosts);
-    }
+  public SourceInspection without(Set<String> vms) {
+    return new SourceInspection(
+        instances.stream().filter(vm -> !vms.contains(vm)).toList(),
+        launchers.stream().filter(pod -> !vms.contains(owners.get(pod))).toList(),
+        attachments.stream().filter(a -> !vms.contains(owners.get(a))).toList(),
+        owners,
+        hosts);
+  }
 
-    /** The objects that have to disappear before the source counts as stopped. */
-    public List<ProofGap> leftovers() {
-        return Stream.of(
-                        instances.stream().map(vm -> left("VMI", vm, Set.of(vm))),
-                        launchers.stream().map(pod -> left("launcher pod", pod, owner(pod))),
-                        attachments.stream().map(a -> left("VolumeAttachment", a, owner(a))))
-                .flatMap(all -> all)
-                .toList();
-    }
+  /** The objects that have to disappear before the source counts as stopped. */
+  public List<ProofGap> leftovers() {
+    return Stream.of(
+            instances.stream().map(vm -> left("VMI", vm, Set.of(vm))),
+            launchers.stream().map(pod -> left("launcher pod", pod, owner(pod))),
+            attachments.stream().map(a -> left("VolumeAttachment", a, owner(a))))
+        .flatMap(all -> all)
+        .toList();
+  }
 
-    private Set<String> owner(String name) {
-        String vm = owners.get(name);
-        return vm == null ? Set.of() : Set.of(vm);
-    }
+  private Set<String> owner(String name) {
+    String vm = owners.get(name);
+    return vm == null ? Set.of() : Set.of(vm);
+  }
 
-    private static ProofGap left(String kind, String name, Set<String> vms) {
-        return new ProofGap(vms, new ReplicaIssue.StillExists(kind, name), true);
-    }
+  private static ProofGap left(String kind, String name, Set<String> vms) {
+    return new ProofGap(vms, new ReplicaIssue.StillExists(kind, name), true);
+  }
 }

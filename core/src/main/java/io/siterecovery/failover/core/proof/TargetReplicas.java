@@ -31,422 +31,395 @@ import java.util.stream.Stream;
  */
 final class TargetReplicas {
 
-    /**
-     * @param isVeto rule N forbids the start because of this problem, unless another replica is
-     *     usable
-     */
-    record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean isVeto) {}
+  /**
+   * @param isVeto rule N forbids the start because of this problem, unless another replica is
+   *     usable
+   */
+  record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean isVeto) {}
 
-    private static final Duration TO_RELOAD = Duration.ofSeconds(30);
-    private static final Duration TO_RESTART = Duration.ofSeconds(10);
+  private static final Duration TO_RELOAD = Duration.ofSeconds(30);
+  private static final Duration TO_RESTART = Duration.ofSeconds(10);
 
-    /** A node that has lost its power stays Ready for 50 s, with Kubernetes' defaults. */
-    private static final Duration TO_BE_NOT_READY = Duration.ofSeconds(60);
+  /** A node that has lost its power stays Ready for 50 s, with Kubernetes' defaults. */
+  private static final Duration TO_BE_NOT_READY = Duration.ofSeconds(60);
 
-    private final Situation situation;
-    private final String resource;
-    private final Set<Integer> numbers;
-    private final List<NodeReport> reporting = new ArrayList<>();
-    private final List<NodeReport> usable = new ArrayList<>();
-    private final List<Problem> problems = new ArrayList<>();
-    private final DataAge age;
-    private final LostPeers lostPeers;
+  private final Situation situation;
+  private final String resource;
+  private final Set<Integer> numbers;
+  private final List<NodeReport> reporting = new ArrayList<>();
+  private final List<NodeReport> usable = new ArrayList<>();
+  private final List<Problem> problems = new ArrayList<>();
+  private final DataAge age;
+  private final LostPeers lostPeers;
 
-    /** Replicas that lack writes which another host of the target has. */
-    private final List<NodeReport> older = new ArrayList<>();
+  /** Replicas that lack writes which another host of the target has. */
+  private final List<NodeReport> older = new ArrayList<>();
 
-    /** Nodes with a permanent problem. They are skipped, because another may soon be usable. */
-    private final Set<String> hostsWithPermanentProblems = new TreeSet<>();
+  /** Nodes with a permanent problem. They are skipped, because another may soon be usable. */
+  private final Set<String> hostsWithPermanentProblems = new TreeSet<>();
 
-    TargetReplicas(Situation situation, String resource) {
-        this.situation = situation;
-        this.resource = resource;
-        this.numbers = situation.replication().numbersOf(resource);
-        for (NodeReport report : situation.replication().reportsOf(resource, situation.target())) {
-            if (disks(report).findAny().isPresent()) {
-                register(report);
-            }
-        }
-        this.age = DataAge.of(situation, resource);
-        this.lostPeers = new LostPeers(situation, resource, reporting);
-        reporting.forEach(this::assess);
-        setOlderOnesAside();
-        newerReadyHosts().forEach(this::await);
-        waitForUncertainReplicas();
+  TargetReplicas(Situation situation, String resource) {
+    this.situation = situation;
+    this.resource = resource;
+    this.numbers = situation.replication().numbersOf(resource);
+    for (NodeReport report : situation.replication().reportsOf(resource, situation.target())) {
+      if (disks(report).findAny().isPresent()) {
+        register(report);
+      }
     }
+    this.age = DataAge.of(situation, resource);
+    this.lostPeers = new LostPeers(situation, resource, reporting);
+    reporting.forEach(this::assess);
+    setOlderOnesAside();
+    newerReadyHosts().forEach(this::await);
+    waitForUncertainReplicas();
+  }
 
-    boolean areUnknown() {
-        return reporting.isEmpty() && problems.isEmpty();
-    }
+  boolean areUnknown() {
+    return reporting.isEmpty() && problems.isEmpty();
+  }
 
-    /** The current reports of all replicas, usable or not. */
-    List<NodeReport> reporting() {
-        return reporting;
-    }
+  /** The current reports of all replicas, usable or not. */
+  List<NodeReport> reporting() {
+    return reporting;
+  }
 
-    LostPeers lostPeers() {
-        return lostPeers;
-    }
+  LostPeers lostPeers() {
+    return lostPeers;
+  }
 
-    List<NodeReport> usable() {
-        return usable;
-    }
+  List<NodeReport> usable() {
+    return usable;
+  }
 
-    List<Problem> problems() {
-        return problems;
-    }
+  List<Problem> problems() {
+    return problems;
+  }
 
-    Set<String> hostsWithPermanentProblems() {
-        return hostsWithPermanentProblems;
-    }
+  Set<String> hostsWithPermanentProblems() {
+    return hostsWithPermanentProblems;
+  }
 
-    /** With {@code force: true}, the other nodes are skipped as soon as one replica is usable. */
-    boolean maySkipOthers() {
-        return hasEnoughUsable() && !mayNewerHostReturn() && newerReadyHosts().findAny().isEmpty();
-    }
+  /** With {@code force: true}, the other nodes are skipped as soon as one replica is usable. */
+  boolean maySkipOthers() {
+    return hasEnoughUsable() && !mayNewerHostReturn() && newerReadyHosts().findAny().isEmpty();
+  }
 
-    /** Whether problems of other nodes can only delay the start, and not prevent it. */
-    boolean hasEnoughUsable() {
-        return situation.confirmed() && !usable.isEmpty();
-    }
+  /** Whether problems of other nodes can only delay the start, and not prevent it. */
+  boolean hasEnoughUsable() {
+    return situation.confirmed() && !usable.isEmpty();
+  }
 
-    /**
-     * A forced promotion cannot be undone, and an agent runs it at once. So it waits for a host
-     * that has only just stopped reporting, as when its agent restarts, and that may have newer
-     * data.
-     */
-    private boolean mayNewerHostReturn() {
-        return usable.stream().noneMatch(this::acceptsWrites)
-                && situation.replication().reportsOf(resource, situation.target()).stream()
-                        .filter(
-                                report ->
-                                        report.hasDisk()
-                                                && !reporting.contains(report)
-                                                && (mayReportSoon(report) || isUpAndNewer(report)))
-                        .anyMatch(
-                                unreachable ->
-                                        usable.stream()
-                                                .noneMatch(
-                                                        r ->
-                                                                LostPeers.isConnected(
-                                                                        r, unreachable.node())));
-    }
+  /**
+   * A forced promotion cannot be undone, and an agent runs it at once. So it waits for a host that
+   * has only just stopped reporting, as when its agent restarts, and that may have newer data.
+   */
+  private boolean mayNewerHostReturn() {
+    return usable.stream().noneMatch(this::acceptsWrites)
+        && situation.replication().reportsOf(resource, situation.target()).stream()
+            .filter(
+                report ->
+                    report.hasDisk()
+                        && !reporting.contains(report)
+                        && (mayReportSoon(report) || isUpAndNewer(report)))
+            .anyMatch(
+                unreachable ->
+                    usable.stream().noneMatch(r -> LostPeers.isConnected(r, unreachable.node())));
+  }
 
-    /**
-     * An agent that is reloading may have crashed after it promoted its disk, and a second
-     * promotion would let the two replicas diverge. It may also never manage to read DRBD, so after
-     * {@link #TO_RELOAD} it is awaited only if its data is newer.
-     */
-    private boolean mayReportSoon(NodeReport report) {
-        return report.heartbeat() instanceof Heartbeat.Received heartbeat
-                && heartbeat.moduleLoaded()
-                && Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
-                && (heartbeat.complete()
-                        || heartbeat
-                                .reloadingSince()
-                                .filter(situation.now().minus(TO_RELOAD)::isBefore)
-                                .isPresent()
-                        || isNewest(report));
-    }
+  /**
+   * An agent that is reloading may have crashed after it promoted its disk, and a second promotion
+   * would let the two replicas diverge. It may also never manage to read DRBD, so after {@link
+   * #TO_RELOAD} it is awaited only if its data is newer.
+   */
+  private boolean mayReportSoon(NodeReport report) {
+    return report.heartbeat() instanceof Heartbeat.Received heartbeat
+        && heartbeat.moduleLoaded()
+        && Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
+        && (heartbeat.complete()
+            || heartbeat
+                .reloadingSince()
+                .filter(situation.now().minus(TO_RELOAD)::isBefore)
+                .isPresent()
+            || isNewest(report));
+  }
 
-    /** Nodes that may have newer data than any usable replica, and whose agent alone has failed. */
-    private Stream<NodeReport> newerReadyHosts() {
-        return situation.replication().reportsOf(resource, situation.target()).stream()
-                .filter(report -> situation.replication().ready().contains(report.node()))
-                .filter(report -> !usable.isEmpty() && disks(report).findAny().isPresent())
-                .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
-                .filter(
-                        report ->
-                                isSilentFor(
-                                        report, isNewest(report) ? TO_RESTART : TO_BE_NOT_READY))
-                .filter(
-                        report ->
-                                usable.stream()
-                                        .noneMatch(
-                                                other ->
-                                                        LostPeers.isConnected(other, report.node())
-                                                                || age.isOlder(report, other)));
-    }
+  /** Nodes that may have newer data than any usable replica, and whose agent alone has failed. */
+  private Stream<NodeReport> newerReadyHosts() {
+    return situation.replication().reportsOf(resource, situation.target()).stream()
+        .filter(report -> situation.replication().ready().contains(report.node()))
+        .filter(report -> !usable.isEmpty() && disks(report).findAny().isPresent())
+        .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
+        .filter(report -> isSilentFor(report, isNewest(report) ? TO_RESTART : TO_BE_NOT_READY))
+        .filter(
+            report ->
+                usable.stream()
+                    .noneMatch(
+                        other ->
+                            LostPeers.isConnected(other, report.node())
+                                || age.isOlder(report, other)));
+  }
 
-    private boolean isSilentFor(NodeReport report, Duration time) {
-        return report.heartbeat() instanceof Heartbeat.Received heartbeat
-                && heartbeat.appendedAt().plus(time).isBefore(situation.now());
-    }
+  private boolean isSilentFor(NodeReport report, Duration time) {
+    return report.heartbeat() instanceof Heartbeat.Received heartbeat
+        && heartbeat.appendedAt().plus(time).isBefore(situation.now());
+  }
 
-    private void await(NodeReport report) {
-        problems.removeIf(problem -> problem.node().equals(report.node()));
-        problems.add(
-                new Problem(
-                        report.node(),
-                        report.issue(NodeProblem.NEWEST_DATA_NOT_REPORTED),
-                        true,
-                        false));
-    }
+  private void await(NodeReport report) {
+    problems.removeIf(problem -> problem.node().equals(report.node()));
+    problems.add(
+        new Problem(
+            report.node(), report.issue(NodeProblem.NEWEST_DATA_NOT_REPORTED), true, false));
+  }
 
-    /** Only the agent has failed if a source node is still connected to the host. */
-    private boolean isUpAndNewer(NodeReport report) {
-        return isNewest(report)
-                && situation.replication().reportsOf(resource, situation.source()).stream()
-                        .filter(source -> source.isCurrentAt(situation.now(), Freshness.PROOF))
-                        .anyMatch(source -> LostPeers.isConnected(source, report.node()));
-    }
+  /** Only the agent has failed if a source node is still connected to the host. */
+  private boolean isUpAndNewer(NodeReport report) {
+    return isNewest(report)
+        && situation.replication().reportsOf(resource, situation.source()).stream()
+            .filter(source -> source.isCurrentAt(situation.now(), Freshness.PROOF))
+            .anyMatch(source -> LostPeers.isConnected(source, report.node()));
+  }
 
-    private boolean isNewest(NodeReport report) {
-        return usable.stream().allMatch(other -> age.isOlder(other, report));
-    }
+  private boolean isNewest(NodeReport report) {
+    return usable.stream().allMatch(other -> age.isOlder(other, report));
+  }
 
-    /**
-     * Whether the problem may be transient: it clears automatically, or another replica becomes
-     * usable and is enough.
-     */
-    boolean isTransient(Problem problem) {
-        return problem.isTransient()
-                || mayOneBecomeUsable(_ -> true)
-                || (hasEnoughUsable() && !maySkipOthers());
-    }
+  /**
+   * Whether the problem may be transient: it clears automatically, or another replica becomes
+   * usable and is enough.
+   */
+  boolean isTransient(Problem problem) {
+    return problem.isTransient()
+        || mayOneBecomeUsable(_ -> true)
+        || (hasEnoughUsable() && !maySkipOthers());
+  }
 
-    /** Whether another node has only transient problems, such as a late report. */
-    boolean mayAnotherBecomeUsable(NodeReport report) {
-        return mayOneBecomeUsable(
-                node -> !node.equals(report.node()) && !hostsWithPermanentProblems.contains(node));
-    }
+  /** Whether another node has only transient problems, such as a late report. */
+  boolean mayAnotherBecomeUsable(NodeReport report) {
+    return mayOneBecomeUsable(
+        node -> !node.equals(report.node()) && !hostsWithPermanentProblems.contains(node));
+  }
 
-    /** One host is enough only with {@code force: true}. */
-    private boolean mayOneBecomeUsable(Predicate<String> hosts) {
-        return situation.confirmed()
-                && problems.stream()
-                        .filter(problem -> hosts.test(problem.node()))
-                        .collect(Collectors.groupingBy(Problem::node))
-                        .values()
-                        .stream()
-                        .anyMatch(of -> of.stream().allMatch(Problem::isTransient));
-    }
+  /** One host is enough only with {@code force: true}. */
+  private boolean mayOneBecomeUsable(Predicate<String> hosts) {
+    return situation.confirmed()
+        && problems.stream()
+            .filter(problem -> hosts.test(problem.node()))
+            .collect(Collectors.groupingBy(Problem::node))
+            .values()
+            .stream()
+            .anyMatch(of -> of.stream().allMatch(Problem::isTransient));
+  }
 
-    /**
-     * The node's disks of the group's volumes, including those that have failed while others still
-     * work; empty for a node that has none of the data.
-     */
-    Stream<Volume> disks(NodeReport report) {
-        List<Volume> all =
-                report.state().volumes().stream()
-                        .filter(v -> numbers.contains(v.volume()))
-                        .toList();
-        return all.stream().allMatch(v -> v.disk().is(DISKLESS)) ? Stream.empty() : all.stream();
-    }
+  /**
+   * The node's disks of the group's volumes, including those that have failed while others still
+   * work; empty for a node that has none of the data.
+   */
+  Stream<Volume> disks(NodeReport report) {
+    List<Volume> all =
+        report.state().volumes().stream().filter(v -> numbers.contains(v.volume())).toList();
+    return all.stream().allMatch(v -> v.disk().is(DISKLESS)) ? Stream.empty() : all.stream();
+  }
 
-    /**
-     * A VM must not start from a replica that lost its network before the others did. DRBD does not
-     * know there that writes are missing.
-     */
-    private void setOlderOnesAside() {
-        for (NodeReport report : List.copyOf(usable)) {
-            reporting.stream()
-                    .filter(other -> !other.node().equals(report.node()))
-                    .filter(other -> disks(other).allMatch(TargetReplicas::mayBeLatest))
-                    .filter(other -> age.isOlder(report, other))
-                    .findFirst()
-                    .ifPresent(other -> setAside(report, other));
-        }
+  /**
+   * A VM must not start from a replica that lost its network before the others did. DRBD does not
+   * know there that writes are missing.
+   */
+  private void setOlderOnesAside() {
+    for (NodeReport report : List.copyOf(usable)) {
+      reporting.stream()
+          .filter(other -> !other.node().equals(report.node()))
+          .filter(other -> disks(other).allMatch(TargetReplicas::mayBeLatest))
+          .filter(other -> age.isOlder(report, other))
+          .findFirst()
+          .ifPresent(other -> setAside(report, other));
     }
+  }
 
-    private void setAside(NodeReport report, NodeReport newer) {
-        usable.remove(report);
-        older.add(report);
-        ReplicaIssue issue =
-                new ReplicaIssue.OnLink(
-                        report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA);
-        problems.add(new Problem(report.node(), issue, false, true));
-    }
+  private void setAside(NodeReport report, NodeReport newer) {
+    usable.remove(report);
+    older.add(report);
+    ReplicaIssue issue =
+        new ReplicaIssue.OnLink(report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA);
+    problems.add(new Problem(report.node(), issue, false, true));
+  }
 
-    private static boolean mayBeLatest(Volume disk) {
-        return disk.disk().is(UP_TO_DATE) || disk.disk().is(CONSISTENT) || disk.disk().is(DISKLESS);
-    }
+  private static boolean mayBeLatest(Volume disk) {
+    return disk.disk().is(UP_TO_DATE) || disk.disk().is(CONSISTENT) || disk.disk().is(DISKLESS);
+  }
 
-    /** Older replicas from which DRBD would let a VM start. */
-    List<NodeReport> olderOnesThatStart() {
-        return older.stream().filter(this::acceptsWrites).toList();
-    }
+  /** Older replicas from which DRBD would let a VM start. */
+  List<NodeReport> olderOnesThatStart() {
+    return older.stream().filter(this::acceptsWrites).toList();
+  }
 
-    /**
-     * Whether a usable replica has strictly newer data than this one. A problem here then does not
-     * affect the data that a VM would start with.
-     */
-    boolean isSurpassed(NodeReport report) {
-        return usable.stream().anyMatch(other -> age.isOlder(report, other));
-    }
+  /**
+   * Whether a usable replica has strictly newer data than this one. A problem here then does not
+   * affect the data that a VM would start with.
+   */
+  boolean isSurpassed(NodeReport report) {
+    return usable.stream().anyMatch(other -> age.isOlder(report, other));
+  }
 
-    /**
-     * Whether the replica is connected to a usable one that is not StandAlone toward this peer.
-     * Both then have the data of the last Primary.
-     */
-    boolean followsAnother(NodeReport report, String peer) {
-        return usable.stream()
-                .filter(other -> LostPeers.isConnected(report, other.node()))
-                .anyMatch(other -> !isStandAlone(other, peer));
-    }
+  /**
+   * Whether the replica is connected to a usable one that is not StandAlone toward this peer. Both
+   * then have the data of the last Primary.
+   */
+  boolean followsAnother(NodeReport report, String peer) {
+    return usable.stream()
+        .filter(other -> LostPeers.isConnected(report, other.node()))
+        .anyMatch(other -> !isStandAlone(other, peer));
+  }
 
-    private static boolean isStandAlone(NodeReport report, String node) {
-        return report.state().peers().stream()
-                .anyMatch(p -> p.name().equals(node) && p.connection().is(STAND_ALONE));
-    }
+  private static boolean isStandAlone(NodeReport report, String node) {
+    return report.state().peers().stream()
+        .anyMatch(p -> p.name().equals(node) && p.connection().is(STAND_ALONE));
+  }
 
-    /**
-     * Whether a disk is Outdated, so newer data exists, and no target node is known to have that
-     * data. DRBD marked the disk because another replica was still connected to the Primary; a
-     * usable one qualifies if it lost the source no earlier.
-     */
-    boolean isBehind(NodeReport report) {
-        return disks(report)
-                        .filter(disk -> disk.disk().is(OUTDATED))
-                        .anyMatch(
-                                disk ->
-                                        !ReplicaProblems.hasCompletePeer(
-                                                report.state(), disk, this::isAtTarget))
-                && usable.stream().noneMatch(other -> age.isAsRecent(other, report));
-    }
+  /**
+   * Whether a disk is Outdated, so newer data exists, and no target node is known to have that
+   * data. DRBD marked the disk because another replica was still connected to the Primary; a usable
+   * one qualifies if it lost the source no earlier.
+   */
+  boolean isBehind(NodeReport report) {
+    return disks(report)
+            .filter(disk -> disk.disk().is(OUTDATED))
+            .anyMatch(
+                disk -> !ReplicaProblems.hasCompletePeer(report.state(), disk, this::isAtTarget))
+        && usable.stream().noneMatch(other -> age.isAsRecent(other, report));
+  }
 
-    /**
-     * While one replica may soon be usable, permanent problems of other nodes must not end the
-     * wait.
-     */
-    private void waitForUncertainReplicas() {
-        List<String> reportingHosts = reporting.stream().map(NodeReport::node).toList();
-        if (usable.isEmpty() && mayOneBecomeUsable(reportingHosts::contains)) {
-            problems.stream()
-                    .filter(problem -> !problem.isTransient())
-                    .map(Problem::node)
-                    .forEach(hostsWithPermanentProblems::add);
-            problems.replaceAll(
-                    problem ->
-                            new Problem(problem.node(), problem.issue(), true, problem.isVeto()));
-        }
+  /**
+   * While one replica may soon be usable, permanent problems of other nodes must not end the wait.
+   */
+  private void waitForUncertainReplicas() {
+    List<String> reportingHosts = reporting.stream().map(NodeReport::node).toList();
+    if (usable.isEmpty() && mayOneBecomeUsable(reportingHosts::contains)) {
+      problems.stream()
+          .filter(problem -> !problem.isTransient())
+          .map(Problem::node)
+          .forEach(hostsWithPermanentProblems::add);
+      problems.replaceAll(
+          problem -> new Problem(problem.node(), problem.issue(), true, problem.isVeto()));
     }
+  }
 
-    private void register(NodeReport report) {
-        if (!report.isCurrentAt(situation.now(), Freshness.PROOF)) {
-            ReplicaIssue issue = report.whyNotCurrent(situation.now(), Freshness.PROOF);
-            problems.add(new Problem(report.node(), issue, mayComeBack(report), false));
-        } else {
-            reporting.add(report);
-        }
+  private void register(NodeReport report) {
+    if (!report.isCurrentAt(situation.now(), Freshness.PROOF)) {
+      ReplicaIssue issue = report.whyNotCurrent(situation.now(), Freshness.PROOF);
+      problems.add(new Problem(report.node(), issue, mayComeBack(report), false));
+    } else {
+      reporting.add(report);
     }
+  }
 
-    private void assess(NodeReport report) {
-        List<Problem> own =
-                new ReplicaProblems(situation, resource)
-                        .of(report, mayBeForced(report) ? List.of() : disks(report).toList());
-        if (own.isEmpty()) {
-            usable.add(report);
-        }
-        problems.addAll(own);
+  private void assess(NodeReport report) {
+    List<Problem> own =
+        new ReplicaProblems(situation, resource)
+            .of(report, mayBeForced(report) ? List.of() : disks(report).toList());
+    if (own.isEmpty()) {
+      usable.add(report);
     }
+    problems.addAll(own);
+  }
 
-    /**
-     * A node that has not reported for a while is not awaited, unless no target node is reporting.
-     * In that case all records are late, which says nothing about a single node.
-     */
-    private boolean mayComeBack(NodeReport report) {
-        return switch (report.heartbeat()) {
-            case Heartbeat.Missing _ -> true;
-            case Heartbeat.Received heartbeat ->
-                    heartbeat.moduleLoaded()
-                            && (Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
-                                    || noneIsReporting());
-        };
-    }
+  /**
+   * A node that has not reported for a while is not awaited, unless no target node is reporting. In
+   * that case all records are late, which says nothing about a single node.
+   */
+  private boolean mayComeBack(NodeReport report) {
+    return switch (report.heartbeat()) {
+      case Heartbeat.Missing _ -> true;
+      case Heartbeat.Received heartbeat ->
+          heartbeat.moduleLoaded()
+              && (Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
+                  || noneIsReporting());
+    };
+  }
 
-    private boolean noneIsReporting() {
-        return situation.replication().reports().stream()
-                .filter(r -> r.cluster().equals(situation.target()))
-                .noneMatch(r -> r.isCurrentAt(situation.now(), Freshness.REPORT));
-    }
+  private boolean noneIsReporting() {
+    return situation.replication().reports().stream()
+        .filter(r -> r.cluster().equals(situation.target()))
+        .noneMatch(r -> r.isCurrentAt(situation.now(), Freshness.REPORT));
+  }
 
-    /**
-     * Replicas between the two halves of a forced promotion. If a VM opened the disk now, the node
-     * could not be demoted, and would stay Primary after that VM has stopped.
-     */
-    List<NodeReport> stillPromoted() {
-        return reporting.stream()
-                .filter(report -> situation.from().isPresent() && report.state().role().is(PRIMARY))
-                .filter(
-                        report ->
-                                report.state().volumes().stream()
-                                        .noneMatch(v -> Boolean.TRUE.equals(v.open())))
-                .toList();
-    }
+  /**
+   * Replicas between the two halves of a forced promotion. If a VM opened the disk now, the node
+   * could not be demoted, and would stay Primary after that VM has stopped.
+   */
+  List<NodeReport> stillPromoted() {
+    return reporting.stream()
+        .filter(report -> situation.from().isPresent() && report.state().role().is(PRIMARY))
+        .filter(
+            report ->
+                report.state().volumes().stream().noneMatch(v -> Boolean.TRUE.equals(v.open())))
+        .toList();
+  }
 
-    /** Whether DRBD accepts writes on this node without a command from a user. */
-    boolean acceptsWrites(NodeReport report) {
-        return report.state().role().is(PRIMARY)
-                || (Boolean.TRUE.equals(report.state().mayPromote())
-                        && disks(report).noneMatch(disk -> disk.disk().is(CONSISTENT)));
-    }
+  /** Whether DRBD accepts writes on this node without a command from a user. */
+  boolean acceptsWrites(NodeReport report) {
+    return report.state().role().is(PRIMARY)
+        || (Boolean.TRUE.equals(report.state().mayPromote())
+            && disks(report).noneMatch(disk -> disk.disk().is(CONSISTENT)));
+  }
 
-    /**
-     * Whether a user's confirmation is enough to use a disk that is Consistent.
-     *
-     * <p>DRBD reports Consistent if it does not know whether the data is the latest: for a moment
-     * after the last Primary has vanished, and permanently without a quorum. A user who has made
-     * sure that the source is off knows that it is, and has to tell DRBD by a command on the node.
-     */
-    boolean mayBeForced(NodeReport report) {
-        return situation.confirmed()
-                && (!situation.sourceReachable()
-                        || lostPeers.areMissing()
-                        || isConnectedToSource(report))
-                && disks(report)
-                        .allMatch(
-                                v ->
-                                        v.disk().is(UP_TO_DATE)
-                                                || (v.disk().is(CONSISTENT)
-                                                        && (situation.waited()
-                                                                || Boolean.FALSE.equals(
-                                                                        v.quorum()))));
-    }
+  /**
+   * Whether a user's confirmation is enough to use a disk that is Consistent.
+   *
+   * <p>DRBD reports Consistent if it does not know whether the data is the latest: for a moment
+   * after the last Primary has vanished, and permanently without a quorum. A user who has made sure
+   * that the source is off knows that it is, and has to tell DRBD by a command on the node.
+   */
+  boolean mayBeForced(NodeReport report) {
+    return situation.confirmed()
+        && (!situation.sourceReachable() || lostPeers.areMissing() || isConnectedToSource(report))
+        && disks(report)
+            .allMatch(
+                v ->
+                    v.disk().is(UP_TO_DATE)
+                        || (v.disk().is(CONSISTENT)
+                            && (situation.waited() || Boolean.FALSE.equals(v.quorum()))));
+  }
 
-    boolean isAtTarget(String node) {
-        return situation.replication().reportsOf(resource, situation.target()).stream()
-                .anyMatch(r -> r.node().equals(node));
-    }
+  boolean isAtTarget(String node) {
+    return situation.replication().reportsOf(resource, situation.target()).stream()
+        .anyMatch(r -> r.node().equals(node));
+  }
 
-    /**
-     * Whether no usable replica is certain to have the latest data. A user then has to confirm it
-     * to DRBD on the node.
-     */
-    boolean needConfirmation() {
-        return !usable.isEmpty() && usable.stream().allMatch(this::isUncertain);
-    }
+  /**
+   * Whether no usable replica is certain to have the latest data. A user then has to confirm it to
+   * DRBD on the node.
+   */
+  boolean needConfirmation() {
+    return !usable.isEmpty() && usable.stream().allMatch(this::isUncertain);
+  }
 
-    private boolean isUncertain(NodeReport report) {
-        return disks(report)
-                .filter(disk -> !disk.disk().is(DISKLESS))
-                .anyMatch(
-                        disk -> !disk.disk().is(UP_TO_DATE) || Boolean.FALSE.equals(disk.quorum()));
-    }
+  private boolean isUncertain(NodeReport report) {
+    return disks(report)
+        .filter(disk -> !disk.disk().is(DISKLESS))
+        .anyMatch(disk -> !disk.disk().is(UP_TO_DATE) || Boolean.FALSE.equals(disk.quorum()));
+  }
 
-    /**
-     * A quorum excludes only nodes that are not connected. A connected source node may open the
-     * disk for a VM at any time, and its API server, which could prevent that, is unreachable.
-     */
-    Optional<ProofGap> sharesItsQuorum(NodeReport here) {
-        return situation.replication().reportsOf(resource, situation.source()).stream()
-                .map(NodeReport::node)
-                .filter(node -> LostPeers.isConnected(here, node))
-                .findFirst()
-                .map(
-                        node ->
-                                new ReplicaIssue.OnLink(
-                                        here.node(), node, LinkProblem.PEER_MAY_START_VMS))
-                .map(ProofGap::transientForGroup);
-    }
+  /**
+   * A quorum excludes only nodes that are not connected. A connected source node may open the disk
+   * for a VM at any time, and its API server, which could prevent that, is unreachable.
+   */
+  Optional<ProofGap> sharesItsQuorum(NodeReport here) {
+    return situation.replication().reportsOf(resource, situation.source()).stream()
+        .map(NodeReport::node)
+        .filter(node -> LostPeers.isConnected(here, node))
+        .findFirst()
+        .map(node -> new ReplicaIssue.OnLink(here.node(), node, LinkProblem.PEER_MAY_START_VMS))
+        .map(ProofGap::transientForGroup);
+  }
 
-    boolean areConnectedToSource() {
-        return reporting.stream().anyMatch(this::isConnectedToSource);
-    }
+  boolean areConnectedToSource() {
+    return reporting.stream().anyMatch(this::isConnectedToSource);
+  }
 
-    boolean isConnectedToSource(NodeReport here) {
-        return situation.replication().reportsOf(resource, situation.source()).stream()
-                .filter(s -> disks(s).findAny().isPresent())
-                .anyMatch(s -> LostPeers.isConnected(here, s.node()));
-    }
+  boolean isConnectedToSource(NodeReport here) {
+    return situation.replication().reportsOf(resource, situation.source()).stream()
+        .filter(s -> disks(s).findAny().isPresent())
+        .anyMatch(s -> LostPeers.isConnected(here, s.node()));
+  }
 }

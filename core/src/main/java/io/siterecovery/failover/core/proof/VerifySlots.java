@@ -19,70 +19,67 @@ import java.util.Set;
  */
 public final class VerifySlots {
 
-    static final int MAX_PER_NODE = 2;
+  static final int MAX_PER_NODE = 2;
 
-    /** Longer than a request is valid. A running verify must be observed more often than this. */
-    static final Duration HELD_FOR = Duration.ofSeconds(30);
+  /** Longer than a request is valid. A running verify must be observed more often than this. */
+  static final Duration HELD_FOR = Duration.ofSeconds(30);
 
-    private record Link(String resource, Set<String> nodes) {
-        static Link of(NodeReport replica, String peer) {
-            return new Link(replica.state().resource(), Set.copyOf(List.of(replica.node(), peer)));
-        }
+  private record Link(String resource, Set<String> nodes) {
+    static Link of(NodeReport replica, String peer) {
+      return new Link(replica.state().resource(), Set.copyOf(List.of(replica.node(), peer)));
     }
+  }
 
-    private final Map<Link, Instant> heldUntil = new HashMap<>();
+  private final Map<Link, Instant> heldUntil = new HashMap<>();
 
-    /**
-     * Renews the slots of a group's running verifies, and frees those that are no longer needed.
-     *
-     * @return whether any are running
-     */
-    public boolean observe(Replication replication, Instant now) {
-        heldUntil.values().removeIf(until -> until.isBefore(now));
-        Set<Link> needed = new HashSet<>();
-        boolean running = false;
-        for (NodeReport replica : replication.reports()) {
-            for (Peer peer : replica.state().peers()) {
-                if (MarkedLink.needsVerify(peer) && replica.isCurrentAt(now, Freshness.REPORT)) {
-                    Link link = Link.of(replica, peer.name());
-                    needed.add(link);
-                    if (peer.volumes().stream().anyMatch(Replicas::isVerified)) {
-                        heldUntil.put(link, now.plus(HELD_FOR));
-                        running = true;
-                    }
-                }
-            }
+  /**
+   * Renews the slots of a group's running verifies, and frees those that are no longer needed.
+   *
+   * @return whether any are running
+   */
+  public boolean observe(Replication replication, Instant now) {
+    heldUntil.values().removeIf(until -> until.isBefore(now));
+    Set<Link> needed = new HashSet<>();
+    boolean running = false;
+    for (NodeReport replica : replication.reports()) {
+      for (Peer peer : replica.state().peers()) {
+        if (MarkedLink.needsVerify(peer) && replica.isCurrentAt(now, Freshness.REPORT)) {
+          Link link = Link.of(replica, peer.name());
+          needed.add(link);
+          if (peer.volumes().stream().anyMatch(Replicas::isVerified)) {
+            heldUntil.put(link, now.plus(HELD_FOR));
+            running = true;
+          }
         }
-        heldUntil
-                .keySet()
-                .removeIf(
-                        link ->
-                                !needed.contains(link)
-                                        && !replication.reportsOf(link.resource()).isEmpty());
-        return running;
+      }
     }
+    heldUntil
+        .keySet()
+        .removeIf(
+            link -> !needed.contains(link) && !replication.reportsOf(link.resource()).isEmpty());
+    return running;
+  }
 
-    /** Whether the command may be requested now. A verify that may takes a slot at both nodes. */
-    public boolean admit(DrbdCommand command, Instant now) {
-        if (command.action().filter(DrbdAction.VERIFY::equals).isEmpty()
-                || !command.agentCanRun()) {
-            return true;
-        }
-        Link link = Link.of(command.replica(), command.peer().orElseThrow().name());
-        if (!heldUntil.containsKey(link) && link.nodes().stream().anyMatch(this::isFull)) {
-            return false;
-        }
-        // A verify that keeps failing must not keep the others waiting.
-        if (command.hasFailed()) {
-            heldUntil.remove(link);
-        } else {
-            heldUntil.putIfAbsent(link, now.plus(HELD_FOR));
-        }
-        return true;
+  /** Whether the command may be requested now. A verify that may takes a slot at both nodes. */
+  public boolean admit(DrbdCommand command, Instant now) {
+    if (command.action().filter(DrbdAction.VERIFY::equals).isEmpty() || !command.agentCanRun()) {
+      return true;
     }
+    Link link = Link.of(command.replica(), command.peer().orElseThrow().name());
+    if (!heldUntil.containsKey(link) && link.nodes().stream().anyMatch(this::isFull)) {
+      return false;
+    }
+    // A verify that keeps failing must not keep the others waiting.
+    if (command.hasFailed()) {
+      heldUntil.remove(link);
+    } else {
+      heldUntil.putIfAbsent(link, now.plus(HELD_FOR));
+    }
+    return true;
+  }
 
-    private boolean isFull(String node) {
-        return heldUntil.keySet().stream().filter(link -> link.nodes().contains(node)).count()
-                >= MAX_PER_NODE;
-    }
+  private boolean isFull(String node) {
+    return heldUntil.keySet().stream().filter(link -> link.nodes().contains(node)).count()
+        >= MAX_PER_NODE;
+  }
 }

@@ -20,252 +20,246 @@ import java.util.stream.Stream;
  * @param timeLeft of the copy, if its speed is known
  */
 public record ProtectionObservation(
-        Instant now,
-        boolean deleting,
-        Validation validation,
-        Optional<String> copyWaits,
-        Optional<String> restartWaits,
-        Optional<String> group,
-        Machine vm,
-        List<Volume> volumes,
-        Optional<Duration> timeLeft) {
+    Instant now,
+    boolean deleting,
+    Validation validation,
+    Optional<String> copyWaits,
+    Optional<String> restartWaits,
+    Optional<String> group,
+    Machine vm,
+    List<Volume> volumes,
+    Optional<Duration> timeLeft) {
 
-    public ProtectionObservation {
-        volumes = List.copyOf(volumes);
+  public ProtectionObservation {
+    volumes = List.copyOf(volumes);
+  }
+
+  /**
+   * Whether the VM can be protected.
+   *
+   * @param faults reasons against it, each with what to do; empty if there are none
+   * @param disks that will be replicated
+   */
+  public record Validation(List<String> faults, String cluster, List<Disk> disks) {
+
+    public Validation {
+      faults = List.copyOf(faults);
+      disks = List.copyOf(disks);
     }
+  }
+
+  /** Which PVCs the VM has as its disks. */
+  public enum Use {
+    /** The PVCs from before its protection. */
+    OWN,
+    FRONTEND,
+    BACKING,
+    /** Other PVCs, or some of each kind. */
+    MIXED
+  }
+
+  /** The VM at the cluster where it runs. */
+  public sealed interface Machine {
+
+    /** The VM's cluster is unreachable. */
+    record Unknown() implements Machine {}
+
+    record Gone() implements Machine {}
 
     /**
-     * Whether the VM can be protected.
-     *
-     * @param faults reasons against it, each with what to do; empty if there are none
-     * @param disks that will be replicated
+     * @param generation of the VM's spec
+     * @param stopped the spec keeps the VM off, and the API server itself reports that no VMI, pod
+     *     or attachment of it is left
+     * @param running its guest runs
+     * @param halted the spec keeps the VM off
+     * @param shouldRun the VM is on, or was on until a protection stopped it
+     * @param bypassesDrbd its guest uses a backing PVC directly
+     * @param keepsFrontends its guest still uses frontend PVCs that the spec no longer names
+     * @param problem KubeVirt's reason why the VM does not start
+     * @param elsewhere the other cluster, if the VM runs there and not here
      */
-    public record Validation(List<String> faults, String cluster, List<Disk> disks) {
+    record Observed(
+        Use use,
+        long generation,
+        boolean stopped,
+        boolean running,
+        boolean halted,
+        boolean shouldRun,
+        boolean bypassesDrbd,
+        boolean keepsFrontends,
+        Optional<String> problem,
+        Optional<String> elsewhere)
+        implements Machine {}
+  }
 
-        public Validation {
-            faults = List.copyOf(faults);
-            disks = List.copyOf(disks);
-        }
+  /** A DRBDVolume on both clusters. */
+  public record Volume(Disk disk, Replica here, Replica there) {
+
+    public Stream<Replica> replicas() {
+      return Stream.of(here, there);
     }
 
-    /** Which PVCs the VM has as its disks. */
-    public enum Use {
-        /** The PVCs from before its protection. */
-        OWN,
-        FRONTEND,
-        BACKING,
-        /** Other PVCs, or some of each kind. */
-        MIXED
+    /** Whether DRBD goes underneath the VM's original PVC, on the cluster where the VM runs. */
+    public boolean isInPlace() {
+      return here.backing().filter(disk.claim()::equals).isPresent();
     }
 
-    /** The VM at the cluster where it runs. */
-    public sealed interface Machine {
-
-        /** The VM's cluster is unreachable. */
-        record Unknown() implements Machine {}
-
-        record Gone() implements Machine {}
-
-        /**
-         * @param generation of the VM's spec
-         * @param stopped the spec keeps the VM off, and the API server itself reports that no VMI,
-         *     pod or attachment of it is left
-         * @param running its guest runs
-         * @param halted the spec keeps the VM off
-         * @param shouldRun the VM is on, or was on until a protection stopped it
-         * @param bypassesDrbd its guest uses a backing PVC directly
-         * @param keepsFrontends its guest still uses frontend PVCs that the spec no longer names
-         * @param problem KubeVirt's reason why the VM does not start
-         * @param elsewhere the other cluster, if the VM runs there and not here
-         */
-        record Observed(
-                Use use,
-                long generation,
-                boolean stopped,
-                boolean running,
-                boolean halted,
-                boolean shouldRun,
-                boolean bypassesDrbd,
-                boolean keepsFrontends,
-                Optional<String> problem,
-                Optional<String> elsewhere)
-                implements Machine {}
+    /** Whether the operator has copied the original PVC, which no replica uses. */
+    boolean isCopied() {
+      return replicas()
+          .allMatch(r -> r.backing().filter(pvc -> !pvc.equals(disk.claim())).isPresent());
     }
 
-    /** A DRBDVolume on both clusters. */
-    public record Volume(Disk disk, Replica here, Replica there) {
-
-        public Stream<Replica> replicas() {
-            return Stream.of(here, there);
-        }
-
-        /** Whether DRBD goes underneath the VM's original PVC, on the cluster where the VM runs. */
-        public boolean isInPlace() {
-            return here.backing().filter(disk.claim()::equals).isPresent();
-        }
-
-        /** Whether the operator has copied the original PVC, which no replica uses. */
-        boolean isCopied() {
-            return replicas()
-                    .allMatch(
-                            r -> r.backing().filter(pvc -> !pvc.equals(disk.claim())).isPresent());
-        }
-
-        Replica otherThan(Replica replica) {
-            return replica.equals(here) ? there : here;
-        }
-
-        String roleOf(Replica replica) {
-            return replica.equals(here) ? "Primary" : "Secondary";
-        }
+    Replica otherThan(Replica replica) {
+      return replica.equals(here) ? there : here;
     }
 
-    /**
-     * A DRBDVolume on one cluster.
-     *
-     * @param reachable whether the cluster is reachable
-     * @param spec empty if the DRBDVolume does not exist
-     * @param settled whether the status belongs to the present spec
-     * @param version the resourceVersion; empty if the DRBDVolume does not exist
-     */
-    public record Replica(
-            String cluster,
-            boolean reachable,
-            Optional<DrbdVolumeSpec> spec,
-            DrbdVolumeStatus status,
-            boolean settled,
-            String version) {
+    String roleOf(Replica replica) {
+      return replica.equals(here) ? "Primary" : "Secondary";
+    }
+  }
 
-        boolean is(String phase) {
-            return spec.isPresent() && settled && phase.equals(status.phase());
-        }
+  /**
+   * A DRBDVolume on one cluster.
+   *
+   * @param reachable whether the cluster is reachable
+   * @param spec empty if the DRBDVolume does not exist
+   * @param settled whether the status belongs to the present spec
+   * @param version the resourceVersion; empty if the DRBDVolume does not exist
+   */
+  public record Replica(
+      String cluster,
+      boolean reachable,
+      Optional<DrbdVolumeSpec> spec,
+      DrbdVolumeStatus status,
+      boolean settled,
+      String version) {
 
-        /** Whether the operator has confirmed that no VM can use the frontend PVC. */
-        boolean isClosed() {
-            return (is("Prepared") || is("Synced")) && !isCutOver();
-        }
-
-        boolean isOpen() {
-            return is("Ready") && isCutOver();
-        }
-
-        /** Whether it has the whole disk and gets each write. */
-        boolean isReplicating() {
-            return reachable
-                    && isOpen()
-                    && "UpToDate".equals(status.diskState())
-                    && !isDisconnected();
-        }
-
-        boolean isBehind() {
-            return status.diskState() != null && !status.diskState().equals("UpToDate");
-        }
-
-        boolean isMissing() {
-            return reachable && spec.isEmpty();
-        }
-
-        /** The PVC underneath DRBD; empty until the operator has chosen it. */
-        public Optional<String> backing() {
-            return spec.map(DrbdVolumeSpec::backingPVC)
-                    .or(() -> Optional.ofNullable(status.backingPVC()));
-        }
-
-        /** An unreachable cluster does not block progress; it is updated later. */
-        boolean isAdoptedAs(String role) {
-            return !reachable
-                    || spec.filter(s -> !s.role().equals(role) || s.sourcePVC() != null).isEmpty();
-        }
-
-        /** Whether the operator reports that it cannot reach the replica on the other cluster. */
-        boolean isDisconnected() {
-            return spec.isPresent()
-                    && status.connection() != null
-                    && !status.connection().equals("Connected");
-        }
-
-        boolean isCutOver() {
-            return spec.filter(DrbdVolumeSpec::isCutOver).isPresent();
-        }
+    boolean is(String phase) {
+      return spec.isPresent() && settled && phase.equals(status.phase());
     }
 
-    boolean allHere(Predicate<Replica> condition) {
-        return volumes.stream().map(Volume::here).allMatch(condition);
+    /** Whether the operator has confirmed that no VM can use the frontend PVC. */
+    boolean isClosed() {
+      return (is("Prepared") || is("Synced")) && !isCutOver();
     }
 
-    boolean all(Predicate<Replica> condition) {
-        return replicas().allMatch(condition);
+    boolean isOpen() {
+      return is("Ready") && isCutOver();
     }
 
-    boolean any(Predicate<Replica> condition) {
-        return replicas().anyMatch(condition);
+    /** Whether it has the whole disk and gets each write. */
+    boolean isReplicating() {
+      return reachable && isOpen() && "UpToDate".equals(status.diskState()) && !isDisconnected();
     }
 
-    Stream<Replica> replicas() {
-        return volumes.stream().flatMap(Volume::replicas);
+    boolean isBehind() {
+      return status.diskState() != null && !status.diskState().equals("UpToDate");
     }
 
-    /**
-     * Whether the operator puts DRBD underneath the VM's PVCs. Otherwise it copies them, and the VM
-     * can be switched only after the initial sync.
-     */
-    boolean isInPlace() {
-        return volumes.stream().anyMatch(Volume::isInPlace);
+    boolean isMissing() {
+      return reachable && spec.isEmpty();
     }
 
-    /** Whether a DRBDVolume records that the VM has been switched to its frontend PVCs. */
-    boolean isSwitched() {
-        return volumes.stream()
-                .anyMatch(
-                        v ->
-                                v.here()
-                                        .spec()
-                                        .map(spec -> spec.sourcePVC() == null)
-                                        .orElse(v.disk().frontend() != null));
+    /** The PVC underneath DRBD; empty until the operator has chosen it. */
+    public Optional<String> backing() {
+      return spec.map(DrbdVolumeSpec::backingPVC)
+          .or(() -> Optional.ofNullable(status.backingPVC()));
     }
 
-    /** Whether a replica lacks what the other cluster reports, and both can be written now. */
-    boolean needsPairing() {
-        return all(replica -> replica.reachable() && replica.spec().isPresent())
-                && !volumes.stream().allMatch(VolumeSpecs::isPaired);
+    /** An unreachable cluster does not block progress; it is updated later. */
+    boolean isAdoptedAs(String role) {
+      return !reachable
+          || spec.filter(s -> !s.role().equals(role) || s.sourcePVC() != null).isEmpty();
     }
 
-    /** This observation without the other cluster, on which no step in place depends. */
-    ProtectionObservation withoutOtherCluster() {
-        List<Volume> local =
-                volumes.stream().map(v -> new Volume(v.disk(), v.here(), v.here())).toList();
-        return new ProtectionObservation(
-                now, deleting, validation, copyWaits, restartWaits, group, vm, local, timeLeft);
+    /** Whether the operator reports that it cannot reach the replica on the other cluster. */
+    boolean isDisconnected() {
+      return spec.isPresent()
+          && status.connection() != null
+          && !status.connection().equals("Connected");
     }
 
-    /**
-     * Whether the DRBDVolumes record that the VM writes to its frontend PVCs, and on which cluster.
-     */
-    boolean isAdopted() {
-        return volumes.stream()
-                .allMatch(
-                        v -> v.here().isAdoptedAs("Primary") && v.there().isAdoptedAs("Secondary"));
+    boolean isCutOver() {
+      return spec.filter(DrbdVolumeSpec::isCutOver).isPresent();
     }
+  }
 
-    /** The operator's message about a volume that it cannot provide. */
-    Optional<String> operatorFault() {
-        return volumes.stream()
-                .flatMap(
-                        volume ->
-                                volume.replicas()
-                                        .filter(replica -> replica.is("Failed"))
-                                        .map(
-                                                replica ->
-                                                        "DRBDVolume %s on %s: %s"
-                                                                .formatted(
-                                                                        volume.disk().volume(),
-                                                                        replica.cluster(),
-                                                                        reason(replica))))
-                .findFirst();
-    }
+  boolean allHere(Predicate<Replica> condition) {
+    return volumes.stream().map(Volume::here).allMatch(condition);
+  }
 
-    private static String reason(Replica replica) {
-        String message = replica.status().message();
-        return message == null || message.isEmpty() ? "no reason reported" : message;
-    }
+  boolean all(Predicate<Replica> condition) {
+    return replicas().allMatch(condition);
+  }
+
+  boolean any(Predicate<Replica> condition) {
+    return replicas().anyMatch(condition);
+  }
+
+  Stream<Replica> replicas() {
+    return volumes.stream().flatMap(Volume::replicas);
+  }
+
+  /**
+   * Whether the operator puts DRBD underneath the VM's PVCs. Otherwise it copies them, and the VM
+   * can be switched only after the initial sync.
+   */
+  boolean isInPlace() {
+    return volumes.stream().anyMatch(Volume::isInPlace);
+  }
+
+  /** Whether a DRBDVolume records that the VM has been switched to its frontend PVCs. */
+  boolean isSwitched() {
+    return volumes.stream()
+        .anyMatch(
+            v ->
+                v.here()
+                    .spec()
+                    .map(spec -> spec.sourcePVC() == null)
+                    .orElse(v.disk().frontend() != null));
+  }
+
+  /** Whether a replica lacks what the other cluster reports, and both can be written now. */
+  boolean needsPairing() {
+    return all(replica -> replica.reachable() && replica.spec().isPresent())
+        && !volumes.stream().allMatch(VolumeSpecs::isPaired);
+  }
+
+  /** This observation without the other cluster, on which no step in place depends. */
+  ProtectionObservation withoutOtherCluster() {
+    List<Volume> local =
+        volumes.stream().map(v -> new Volume(v.disk(), v.here(), v.here())).toList();
+    return new ProtectionObservation(
+        now, deleting, validation, copyWaits, restartWaits, group, vm, local, timeLeft);
+  }
+
+  /**
+   * Whether the DRBDVolumes record that the VM writes to its frontend PVCs, and on which cluster.
+   */
+  boolean isAdopted() {
+    return volumes.stream()
+        .allMatch(v -> v.here().isAdoptedAs("Primary") && v.there().isAdoptedAs("Secondary"));
+  }
+
+  /** The operator's message about a volume that it cannot provide. */
+  Optional<String> operatorFault() {
+    return volumes.stream()
+        .flatMap(
+            volume ->
+                volume
+                    .replicas()
+                    .filter(replica -> replica.is("Failed"))
+                    .map(
+                        replica ->
+                            "DRBDVolume %s on %s: %s"
+                                .formatted(
+                                    volume.disk().volume(), replica.cluster(), reason(replica))))
+        .findFirst();
+  }
+
+  private static String reason(Replica replica) {
+    String message = replica.status().message();
+    return message == null || message.isEmpty() ? "no reason reported" : message;
+  }
 }

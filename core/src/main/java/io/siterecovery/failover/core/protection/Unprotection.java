@@ -34,241 +34,220 @@ import java.util.Optional;
  */
 final class Unprotection {
 
-    static final String RELEASING = "Releasing";
-    static final String RETURNING = "Returning";
-    static final String REMOVING = "Removing";
+  static final String RELEASING = "Releasing";
+  static final String RETURNING = "Returning";
+  static final String REMOVING = "Removing";
 
-    /**
-     * After a failed attempt the VM runs for this long before it is stopped again, because each
-     * stop interrupts its users.
-     */
-    private static final Duration PAUSE = Duration.ofHours(1);
+  /**
+   * After a failed attempt the VM runs for this long before it is stopped again, because each stop
+   * interrupts its users.
+   */
+  private static final Duration PAUSE = Duration.ofHours(1);
 
-    private static final Duration RECHECK = Duration.ofSeconds(1);
+  private static final Duration RECHECK = Duration.ofSeconds(1);
 
-    static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
-        if (ProtectionPolicy.disks(status).isEmpty()) {
-            return new RemoveFinalizer();
-        }
-        return switch (observed.vm()) {
-            case Machine.Unknown _ ->
-                    report(status, status.cluster() + " is unreachable", observed);
-            case Machine.Gone _ -> remove(status, observed);
-            // Safety: the VM runs on the other cluster, so its definition here must not be started,
-            // too.
-            case Machine.Observed vm when vm.elsewhere().isPresent() ->
-                    new Enter(status.at(vm.elsewhere().get()));
-            case Machine.Observed vm when isChangedBack(status, vm, observed) ->
-                    report(status, Reports.changedBack(status, observed), observed);
-            case Machine.Observed vm when vm.keepsFrontends() -> release(status, vm, observed);
-            case Machine.Observed vm ->
-                    switch (vm.use()) {
-                        case OWN, MIXED -> backOnOwn(status, vm, observed);
-                        case FRONTEND -> release(status, vm, observed);
-                        case BACKING -> remove(status, observed);
-                    };
-        };
+  static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
+    if (ProtectionPolicy.disks(status).isEmpty()) {
+      return new RemoveFinalizer();
     }
+    return switch (observed.vm()) {
+      case Machine.Unknown _ -> report(status, status.cluster() + " is unreachable", observed);
+      case Machine.Gone _ -> remove(status, observed);
+      // Safety: the VM runs on the other cluster, so its definition here must not be started,
+      // too.
+      case Machine.Observed vm when vm.elsewhere().isPresent() ->
+          new Enter(status.at(vm.elsewhere().get()));
+      case Machine.Observed vm when isChangedBack(status, vm, observed) ->
+          report(status, Reports.changedBack(status, observed), observed);
+      case Machine.Observed vm when vm.keepsFrontends() -> release(status, vm, observed);
+      case Machine.Observed vm ->
+          switch (vm.use()) {
+            case OWN, MIXED -> backOnOwn(status, vm, observed);
+            case FRONTEND -> release(status, vm, observed);
+            case BACKING -> remove(status, observed);
+          };
+    };
+  }
 
-    /**
-     * Whether a user or tool has given the VM other disks than those with its latest data, which
-     * the deletion of the DRBDVolumes could lose.
-     */
-    private static boolean isChangedBack(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        // Without DRBD's metadata, switching to the backing PVCs is the only way to start the VM.
-        boolean isRescued = vm.use() == Use.BACKING && !observed.allHere(r -> !r.is("Failed"));
-        boolean hasAllData =
-                (isRescued || (observed.isInPlace() && vm.use() == Use.OWN))
-                        && observed.group().isEmpty();
-        boolean isReturned = RETURNING.equals(status.step()) || REMOVING.equals(status.step());
-        return observed.isSwitched() && vm.use() != Use.FRONTEND && !isReturned && !hasAllData;
+  /**
+   * Whether a user or tool has given the VM other disks than those with its latest data, which the
+   * deletion of the DRBDVolumes could lose.
+   */
+  private static boolean isChangedBack(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    // Without DRBD's metadata, switching to the backing PVCs is the only way to start the VM.
+    boolean isRescued = vm.use() == Use.BACKING && !observed.allHere(r -> !r.is("Failed"));
+    boolean hasAllData =
+        (isRescued || (observed.isInPlace() && vm.use() == Use.OWN)) && observed.group().isEmpty();
+    boolean isReturned = RETURNING.equals(status.step()) || REMOVING.equals(status.step());
+    return observed.isSwitched() && vm.use() != Use.FRONTEND && !isReturned && !hasAllData;
+  }
+
+  private static ProtectionStep backOnOwn(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    if (REMOVING.equals(status.step())) {
+      return remove(status, observed);
     }
-
-    private static ProtectionStep backOnOwn(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        if (REMOVING.equals(status.step())) {
-            return remove(status, observed);
-        }
-        if (STOPPING.equals(status.step())) {
-            // A halt may still be on its way, and would leave the VM off. Another one voids it.
-            return vm.halted() || isOver(status, MAX_STOP, observed)
-                    ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
-                    : new StopVm();
-        }
-        if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
-            return new SetCutover(false);
-        }
-        return vm.halted() && vm.shouldRun() ? new StartAsBefore() : remove(status, observed);
+    if (STOPPING.equals(status.step())) {
+      // A halt may still be on its way, and would leave the VM off. Another one voids it.
+      return vm.halted() || isOver(status, MAX_STOP, observed)
+          ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
+          : new StopVm();
     }
+    if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
+      return new SetCutover(false);
+    }
+    return vm.halted() && vm.shouldRun() ? new StartAsBefore() : remove(status, observed);
+  }
 
-    private static ProtectionStep release(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        if (observed.group().isPresent()) {
-            return report(
+  private static ProtectionStep release(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    if (observed.group().isPresent()) {
+      return report(
+          status,
+          "the VM belongs to protection group %s; remove it from the group first. A deleted group releases its VMs after a minute"
+              .formatted(observed.group().get()),
+          observed);
+    }
+    if (!observed.isAdopted()) {
+      return new AdoptFrontends();
+    }
+    return switch (Objects.requireNonNullElse(status.step(), "")) {
+      case STOPPING -> stopping(status, vm, observed);
+      case RELEASING -> releasing(status, vm, observed);
+      case RETURNING -> returning(status, vm, observed);
+      case ProtectionPolicy.UNDOING -> undoing(status, vm, observed);
+      case ProtectionPolicy.UNDONE -> {
+        boolean rested = isOver(status, PAUSE, observed);
+        yield rested ? begin(status, observed) : new Wait(observed.now().plus(PAUSE));
+      }
+      default -> begin(status, observed);
+    };
+  }
+
+  /**
+   * The VM is stopped only while the operator reports its disks as Ready, which shows that the
+   * operator works. Safety: a VM also runs on a disk that is behind, by reading from the peer.
+   */
+  private static ProtectionStep begin(
+      ProtectionRequestStatus status, ProtectionObservation observed) {
+    if (observed.restartWaits().isPresent()) {
+      return report(status, observed.restartWaits().get(), observed);
+    }
+    Optional<Replica> behind =
+        observed.volumes().stream().map(Volume::here).filter(Replica::isBehind).findFirst();
+    if (behind.isPresent()) {
+      return report(
+          status,
+          "a disk on %s is %s, so its PVC lacks data; waiting for DRBD to resync it"
+              .formatted(behind.get().cluster(), behind.get().status().diskState()),
+          observed);
+    }
+    return observed.allHere(Replica::isOpen)
+        ? enter(status, STOPPING, "stopping the VM to switch it to unreplicated disks", observed)
+        : report(status, "waiting for the DRBD Operator to report all disks as Ready", observed);
+  }
+
+  private static ProtectionStep stopping(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    if (isOver(status, MAX_STOP, observed)) {
+      return undo(status, "the VM did not stop", observed);
+    }
+    if (!observed.allHere(Replica::isCutOver)) {
+      return new SetCutover(true);
+    }
+    if (!vm.halted()) {
+      return new StopVm();
+    }
+    if (!vm.stopped() || !observed.allHere(r -> r.isOpen() && !r.isBehind())) {
+      return new Wait(observed.now().plus(RECHECK));
+    }
+    return enter(
+        status.stoppedAt(vm.generation()),
+        RELEASING,
+        "the VM is stopped; the DRBD Operator is closing its disks",
+        observed);
+  }
+
+  private static ProtectionStep releasing(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    if (Activation.isStartedSince(status, vm)) {
+      return enter(
+          status, STOPPING, "the VM was started unexpectedly; stopping it again", observed);
+    }
+    if (isOver(status, MAX_STOP, observed)) {
+      return undo(status, "the DRBD Operator did not close the disks", observed);
+    }
+    if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
+      return new SetCutover(false);
+    }
+    return observed.allHere(r -> r.isClosed() && r.backing().isPresent())
+        ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
+        : new Wait(observed.now().plus(RECHECK));
+  }
+
+  private static ProtectionStep returning(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    return Activation.isStartedSince(status, vm) || !observed.allHere(Replica::isClosed)
+        ? enter(status, STOPPING, "the VM was started unexpectedly; stopping it again", observed)
+        : new StartOn(Disks.BACKING);
+  }
+
+  /** Reopens the frontend PVCs and starts the VM on its replicated disks. */
+  private static ProtectionStep undoing(
+      ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    if (!observed.allHere(Replica::isCutOver)) {
+      return new SetCutover(true);
+    }
+    if (vm.halted() && vm.shouldRun()) {
+      return new StartAsBefore();
+    }
+    return enter(
+        status, ProtectionPolicy.UNDONE, status.message() + ". Retrying in 1 hour", observed);
+  }
+
+  private static ProtectionStep undo(
+      ProtectionRequestStatus status, String why, ProtectionObservation observed) {
+    return enter(
+        status,
+        ProtectionPolicy.UNDOING,
+        "%s within %s; the VM keeps its replicated disks"
+            .formatted(why, ProtectionPolicy.minutes(MAX_STOP)),
+        observed);
+  }
+
+  private static ProtectionStep remove(
+      ProtectionRequestStatus status, ProtectionObservation observed) {
+    if (!REMOVING.equals(status.step())) {
+      return enter(status, REMOVING, "removing the DRBDVolumes", observed);
+    }
+    if (observed.any(replica -> replica.reachable() && replica.spec().isPresent())) {
+      return new DeleteVolumes();
+    }
+    return observed
+        .replicas()
+        .filter(replica -> !replica.reachable())
+        .findFirst()
+        .map(
+            notReporting ->
+                report(
                     status,
-                    "the VM belongs to protection group %s; remove it from the group first. A deleted group releases its VMs after a minute"
-                            .formatted(observed.group().get()),
-                    observed);
-        }
-        if (!observed.isAdopted()) {
-            return new AdoptFrontends();
-        }
-        return switch (Objects.requireNonNullElse(status.step(), "")) {
-            case STOPPING -> stopping(status, vm, observed);
-            case RELEASING -> releasing(status, vm, observed);
-            case RETURNING -> returning(status, vm, observed);
-            case ProtectionPolicy.UNDOING -> undoing(status, vm, observed);
-            case ProtectionPolicy.UNDONE -> {
-                boolean rested = isOver(status, PAUSE, observed);
-                yield rested ? begin(status, observed) : new Wait(observed.now().plus(PAUSE));
-            }
-            default -> begin(status, observed);
-        };
-    }
+                    "the VM is no longer protected; waiting for "
+                        + notReporting.cluster()
+                        + ", which still has DRBDVolumes",
+                    observed))
+        .orElseGet(RemoveFinalizer::new);
+  }
 
-    /**
-     * The VM is stopped only while the operator reports its disks as Ready, which shows that the
-     * operator works. Safety: a VM also runs on a disk that is behind, by reading from the peer.
-     */
-    private static ProtectionStep begin(
-            ProtectionRequestStatus status, ProtectionObservation observed) {
-        if (observed.restartWaits().isPresent()) {
-            return report(status, observed.restartWaits().get(), observed);
-        }
-        Optional<Replica> behind =
-                observed.volumes().stream().map(Volume::here).filter(Replica::isBehind).findFirst();
-        if (behind.isPresent()) {
-            return report(
-                    status,
-                    "a disk on %s is %s, so its PVC lacks data; waiting for DRBD to resync it"
-                            .formatted(behind.get().cluster(), behind.get().status().diskState()),
-                    observed);
-        }
-        return observed.allHere(Replica::isOpen)
-                ? enter(
-                        status,
-                        STOPPING,
-                        "stopping the VM to switch it to unreplicated disks",
-                        observed)
-                : report(
-                        status,
-                        "waiting for the DRBD Operator to report all disks as Ready",
-                        observed);
-    }
+  private static ProtectionStep enter(
+      ProtectionRequestStatus status, String step, String words, ProtectionObservation observed) {
+    return new Enter(
+        status.in(
+            Objects.requireNonNullElse(status.phase(), ProtectionPolicy.FAILED),
+            step,
+            words,
+            observed.now()));
+  }
 
-    private static ProtectionStep stopping(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        if (isOver(status, MAX_STOP, observed)) {
-            return undo(status, "the VM did not stop", observed);
-        }
-        if (!observed.allHere(Replica::isCutOver)) {
-            return new SetCutover(true);
-        }
-        if (!vm.halted()) {
-            return new StopVm();
-        }
-        if (!vm.stopped() || !observed.allHere(r -> r.isOpen() && !r.isBehind())) {
-            return new Wait(observed.now().plus(RECHECK));
-        }
-        return enter(
-                status.stoppedAt(vm.generation()),
-                RELEASING,
-                "the VM is stopped; the DRBD Operator is closing its disks",
-                observed);
-    }
-
-    private static ProtectionStep releasing(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        if (Activation.isStartedSince(status, vm)) {
-            return enter(
-                    status,
-                    STOPPING,
-                    "the VM was started unexpectedly; stopping it again",
-                    observed);
-        }
-        if (isOver(status, MAX_STOP, observed)) {
-            return undo(status, "the DRBD Operator did not close the disks", observed);
-        }
-        if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
-            return new SetCutover(false);
-        }
-        return observed.allHere(r -> r.isClosed() && r.backing().isPresent())
-                ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
-                : new Wait(observed.now().plus(RECHECK));
-    }
-
-    private static ProtectionStep returning(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        return Activation.isStartedSince(status, vm) || !observed.allHere(Replica::isClosed)
-                ? enter(
-                        status,
-                        STOPPING,
-                        "the VM was started unexpectedly; stopping it again",
-                        observed)
-                : new StartOn(Disks.BACKING);
-    }
-
-    /** Reopens the frontend PVCs and starts the VM on its replicated disks. */
-    private static ProtectionStep undoing(
-            ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-        if (!observed.allHere(Replica::isCutOver)) {
-            return new SetCutover(true);
-        }
-        if (vm.halted() && vm.shouldRun()) {
-            return new StartAsBefore();
-        }
-        return enter(
-                status,
-                ProtectionPolicy.UNDONE,
-                status.message() + ". Retrying in 1 hour",
-                observed);
-    }
-
-    private static ProtectionStep undo(
-            ProtectionRequestStatus status, String why, ProtectionObservation observed) {
-        return enter(
-                status,
-                ProtectionPolicy.UNDOING,
-                "%s within %s; the VM keeps its replicated disks"
-                        .formatted(why, ProtectionPolicy.minutes(MAX_STOP)),
-                observed);
-    }
-
-    private static ProtectionStep remove(
-            ProtectionRequestStatus status, ProtectionObservation observed) {
-        if (!REMOVING.equals(status.step())) {
-            return enter(status, REMOVING, "removing the DRBDVolumes", observed);
-        }
-        if (observed.any(replica -> replica.reachable() && replica.spec().isPresent())) {
-            return new DeleteVolumes();
-        }
-        return observed.replicas()
-                .filter(replica -> !replica.reachable())
-                .findFirst()
-                .map(
-                        notReporting ->
-                                report(
-                                        status,
-                                        "the VM is no longer protected; waiting for "
-                                                + notReporting.cluster()
-                                                + ", which still has DRBDVolumes",
-                                        observed))
-                .orElseGet(RemoveFinalizer::new);
-    }
-
-    private static ProtectionStep enter(
-            ProtectionRequestStatus status,
-            String step,
-            String words,
-            ProtectionObservation observed) {
-        return new Enter(
-                status.in(
-                        Objects.requireNonNullElse(status.phase(), ProtectionPolicy.FAILED),
-                        step,
-                        words,
-                        observed.now()));
-    }
-
-    private Unprotection() {}
+  private Unprotection() {}
 }

@@ -11,72 +11,68 @@ import java.util.Set;
 /** A failover was accepted, and then failed or was cancelled. */
 public sealed interface FailureCause extends Cause {
 
-    record Cancelled() implements FailureCause {}
+  record Cancelled() implements FailureCause {}
 
-    record HoldExpired(Duration timeout) implements FailureCause {}
+  record HoldExpired(Duration timeout) implements FailureCause {}
 
-    /** A held failover gave way to an emergency failover. */
-    record Preempted(GroupId group) implements FailureCause {}
+  /** A held failover gave way to an emergency failover. */
+  record Preempted(GroupId group) implements FailureCause {}
 
-    record OwnershipDeleted(GroupId group) implements FailureCause {}
+  record OwnershipDeleted(GroupId group) implements FailureCause {}
 
-    record LockLost(GroupId group, Owner owner, String failover) implements FailureCause {}
+  record LockLost(GroupId group, Owner owner, String failover) implements FailureCause {}
 
-    record ActiveSiteChanged(GroupId group, ClusterId source, Owner owner)
-            implements FailureCause {}
+  record ActiveSiteChanged(GroupId group, ClusterId source, Owner owner) implements FailureCause {}
 
-    /** This Failover has already taken and released the group's lock. */
-    record AlreadyRan(GroupId group) implements FailureCause {}
+  /** This Failover has already taken and released the group's lock. */
+  record AlreadyRan(GroupId group) implements FailureCause {}
 
-    record LockTimedOut(GroupId group, Duration timeout) implements FailureCause {}
+  record LockTimedOut(GroupId group, Duration timeout) implements FailureCause {}
 
-    record SourceNotFenced(GroupId group, ClusterId source, Duration timeout)
-            implements FailureCause {}
+  record SourceNotFenced(GroupId group, ClusterId source, Duration timeout)
+      implements FailureCause {}
 
-    record SourceDidNotStop(ClusterId source, PendingVms vms, Optional<SuspendedIo> io)
-            implements FailureCause {}
+  record SourceDidNotStop(ClusterId source, PendingVms vms, Optional<SuspendedIo> io)
+      implements FailureCause {}
 
-    record SourceLost(GroupId group, ClusterId source, ClusterId target) implements FailureCause {}
+  record SourceLost(GroupId group, ClusterId source, ClusterId target) implements FailureCause {}
 
-    /**
-     * @param issues empty if only the commands are outstanding
-     */
-    record DataNotVerified(
-            GroupId group, ClusterId target, List<ReplicaIssue> issues, List<String> commands)
-            implements FailureCause {}
+  /**
+   * @param issues empty if only the commands are outstanding
+   */
+  record DataNotVerified(
+      GroupId group, ClusterId target, List<ReplicaIssue> issues, List<String> commands)
+      implements FailureCause {}
 
-    /**
-     * @param notRecovered the VMs with their reasons
-     */
-    record NoVmStarted(ClusterId target, String notRecovered) implements FailureCause {}
+  /**
+   * @param notRecovered the VMs with their reasons
+   */
+  record NoVmStarted(ClusterId target, String notRecovered) implements FailureCause {}
 
-    record TargetDidNotStart(
-            ClusterId target,
-            PendingVms vms,
-            Optional<BlockingTaints> taints,
-            StartObstacles obstacles)
-            implements FailureCause {}
+  record TargetDidNotStart(
+      ClusterId target, PendingVms vms, Optional<BlockingTaints> taints, StartObstacles obstacles)
+      implements FailureCause {}
 
-    record OtherDisk(ClusterId target, List<ReplicaIssue> issues) implements FailureCause {}
+  record OtherDisk(ClusterId target, List<ReplicaIssue> issues) implements FailureCause {}
 
-    /**
-     * The source owns the group again.
-     *
-     * @param notRunning VMs that have not restarted; empty if the group is to stay stopped
-     */
-    record RolledBack(Cause cause, GroupId group, ClusterId source, Optional<PendingVms> notRunning)
-            implements FailureCause {}
+  /**
+   * The source owns the group again.
+   *
+   * @param notRunning VMs that have not restarted; empty if the group is to stay stopped
+   */
+  record RolledBack(Cause cause, GroupId group, ClusterId source, Optional<PendingVms> notRunning)
+      implements FailureCause {}
 
-    /** The source is unreachable, so no site owns the group. */
-    record NotRolledBack(
-            Cause cause, GroupId group, ClusterId source, ClusterId target, String deployment)
-            implements FailureCause {}
+  /** The source is unreachable, so no site owns the group. */
+  record NotRolledBack(
+      Cause cause, GroupId group, ClusterId source, ClusterId target, String deployment)
+      implements FailureCause {}
 
-    /** VMs that an earlier failover did not recover were not recovered this time either. */
-    record StillNotRecovered(Cause cause, Set<String> vms) implements FailureCause {}
+  /** VMs that an earlier failover did not recover were not recovered this time either. */
+  record StillNotRecovered(Cause cause, Set<String> vms) implements FailureCause {}
 
-    /**
-     * @param waitsFor why the taints were not removed; may be empty
-     */
-    record BlockingTaints(String taints, String waitsFor) {}
+  /**
+   * @param waitsFor why the taints were not removed; may be empty
+   */
+  record BlockingTaints(String taints, String waitsFor) {}
 }

@@ -9,9 +9,9 @@ import java.util.List;
  */
 public record PendingVms(boolean reachable, String namespace, List<Vm> vms) {
 
-    /**
-     * @param waitsFor VMs that come earlier in the boot order; may be empty
-     * @param problem the status with which KubeVirt explains the delay; may be empty
-     */
-    public record Vm(String name, String waitsFor, String problem) {}
+  /**
+   * @param waitsFor VMs that come earlier in the boot order; may be empty
+   * @param problem the status with which KubeVirt explains the delay; may be empty
+   */
+  public record Vm(String name, String waitsFor, String problem) {}
 }

@@ -7,18 +7,17 @@ import java.util.List;
 /** Replication cannot be restored. */
 public sealed interface ReprotectCause extends Cause {
 
-    record NotActiveSite(GroupId group, ClusterId site) implements ReprotectCause {}
+  record NotActiveSite(GroupId group, ClusterId site) implements ReprotectCause {}
 
-    record ApprovalNeeded(GroupId group, List<DivergedReplica> replicas)
-            implements ReprotectCause {}
+  record ApprovalNeeded(GroupId group, List<DivergedReplica> replicas) implements ReprotectCause {}
 
-    record AgentsCannotReconnect(GroupId group, String why) implements ReprotectCause {}
+  record AgentsCannotReconnect(GroupId group, String why) implements ReprotectCause {}
 
-    record NotConnected(GroupId group, List<String> agentErrors, List<ReplicaIssue> issues)
-            implements ReprotectCause {}
+  record NotConnected(GroupId group, List<String> agentErrors, List<ReplicaIssue> issues)
+      implements ReprotectCause {}
 
-    /**
-     * @param id identifies the data that a user approves for discarding
-     */
-    record DivergedReplica(String disks, String node, String id) {}
+  /**
+   * @param id identifies the data that a user approves for discarding
+   */
+  record DivergedReplica(String disks, String node, String id) {}
 }

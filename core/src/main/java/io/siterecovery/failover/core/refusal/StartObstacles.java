@@ -12,7 +12,7 @@ import java.util.Set;
  * @param closedNodes rebooted nodes that accept no new VMs because of the start-up taint
  */
 public record StartObstacles(
-        ClusterId site,
-        String namespace,
-        Map<String, Set<String>> misplaced,
-        Set<String> closedNodes) {}
+    ClusterId site,
+    String namespace,
+    Map<String, Set<String>> misplaced,
+    Set<String> closedNodes) {}

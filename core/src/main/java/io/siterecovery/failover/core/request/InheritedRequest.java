@@ -16,34 +16,34 @@ import java.util.TreeMap;
  */
 public final class InheritedRequest {
 
-    /** Annotations of a Failover that is created from another one. */
-    static Map<String, String> from(CustomResourceFact original, Map<String, String> marks) {
-        Map<String, String> all = new TreeMap<>(marks);
-        all.put(ApiGroups.ORDERED_AT, requestedAt(original.meta()).toString());
-        for (String limit : FailoverTimeouts.NAMES) {
-            String value = original.meta().annotations().get(ApiGroups.PREFIX + limit);
-            if (value != null) {
-                all.put(ApiGroups.PREFIX + limit, value);
-            }
-        }
-        return all;
+  /** Annotations of a Failover that is created from another one. */
+  static Map<String, String> from(CustomResourceFact original, Map<String, String> marks) {
+    Map<String, String> all = new TreeMap<>(marks);
+    all.put(ApiGroups.ORDERED_AT, requestedAt(original.meta()).toString());
+    for (String limit : FailoverTimeouts.NAMES) {
+      String value = original.meta().annotations().get(ApiGroups.PREFIX + limit);
+      if (value != null) {
+        all.put(ApiGroups.PREFIX + limit, value);
+      }
     }
+    return all;
+  }
 
-    /** Time of the request; never later than the creation of the object. */
-    public static Instant requestedAt(ObjectMeta meta) {
-        return Optional.ofNullable(meta.annotations().get(ApiGroups.ORDERED_AT))
-                .flatMap(InheritedRequest::instant)
-                .filter(meta.createdAt()::isAfter)
-                .orElse(meta.createdAt());
+  /** Time of the request; never later than the creation of the object. */
+  public static Instant requestedAt(ObjectMeta meta) {
+    return Optional.ofNullable(meta.annotations().get(ApiGroups.ORDERED_AT))
+        .flatMap(InheritedRequest::instant)
+        .filter(meta.createdAt()::isAfter)
+        .orElse(meta.createdAt());
+  }
+
+  private static Optional<Instant> instant(String text) {
+    try {
+      return Optional.of(Instant.parse(text));
+    } catch (DateTimeParseException notATime) {
+      return Optional.empty();
     }
+  }
 
-    private static Optional<Instant> instant(String text) {
-        try {
-            return Optional.of(Instant.parse(text));
-        } catch (DateTimeParseException notATime) {
-            return Optional.empty();
-        }
-    }
-
-    private InheritedRequest() {}
+  private InheritedRequest() {}
 }

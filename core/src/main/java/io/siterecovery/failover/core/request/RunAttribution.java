@@ -16,30 +16,31 @@ import java.util.function.Function;
  */
 public record RunAttribution(Function<CustomResourceFact, Optional<CustomResourceFact>> runOf) {
 
-    /** Empty if that user is unknown. */
-    public Optional<String> of(CustomResourceFact child) {
-        Optional<CustomResourceFact> run = runOf.apply(child);
-        // The run of a plan inherits the confirmation of its site recovery.
-        Optional<JsonNode> decision =
-                child.spec().path("force").asBoolean()
-                        ? confirmation(child).or(() -> run.flatMap(this::confirmation))
-                        : Optional.empty();
-        return decision.map(found -> found.path("user"))
-                .or(() -> run.map(found -> found.status().path("requestedBy")))
-                .map(JsonNode::textValue);
-    }
+  /** Empty if that user is unknown. */
+  public Optional<String> of(CustomResourceFact child) {
+    Optional<CustomResourceFact> run = runOf.apply(child);
+    // The run of a plan inherits the confirmation of its site recovery.
+    Optional<JsonNode> decision =
+        child.spec().path("force").asBoolean()
+            ? confirmation(child).or(() -> run.flatMap(this::confirmation))
+            : Optional.empty();
+    return decision
+        .map(found -> found.path("user"))
+        .or(() -> run.map(found -> found.status().path("requestedBy")))
+        .map(JsonNode::textValue);
+  }
 
-    /** A missing node if the object names a decision that cannot be verified. */
-    private Optional<JsonNode> confirmation(CustomResourceFact object) {
-        return Optional.ofNullable(object.meta().annotations().get(ApiGroups.CONFIRMATION_UID))
-                .map(uid -> decision(object, uid));
-    }
+  /** A missing node if the object names a decision that cannot be verified. */
+  private Optional<JsonNode> confirmation(CustomResourceFact object) {
+    return Optional.ofNullable(object.meta().annotations().get(ApiGroups.CONFIRMATION_UID))
+        .map(uid -> decision(object, uid));
+  }
 
-    private JsonNode decision(CustomResourceFact object, String uid) {
-        return runOf.apply(object).stream()
-                .flatMap(run -> run.status().path("decisions").valueStream())
-                .filter(decision -> decision.path("uid").asText().equals(uid))
-                .findFirst()
-                .orElse(MissingNode.getInstance());
-    }
+  private JsonNode decision(CustomResourceFact object, String uid) {
+    return runOf.apply(object).stream()
+        .flatMap(run -> run.status().path("decisions").valueStream())
+        .filter(decision -> decision.path("uid").asText().equals(uid))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
+  }
 }

@@ -16,69 +16,58 @@ import java.util.stream.Collectors;
  */
 public record AffectedGroups(Set<GroupId> groups, int others) {
 
-    public static final AffectedGroups NONE = new AffectedGroups(Set.of(), 0);
+  public static final AffectedGroups NONE = new AffectedGroups(Set.of(), 0);
 
-    public AffectedGroups {
-        groups = Set.copyOf(groups);
-    }
+  public AffectedGroups {
+    groups = Set.copyOf(groups);
+  }
 
-    /** The affected groups without those of this deployment that {@code named} contains. */
-    public AffectedGroups without(Set<String> named) {
-        return new AffectedGroups(
-                groups.stream()
-                        .filter(g -> !named.contains(g.toString()))
-                        .collect(Collectors.toSet()),
-                others);
-    }
+  /** The affected groups without those of this deployment that {@code named} contains. */
+  public AffectedGroups without(Set<String> named) {
+    return new AffectedGroups(
+        groups.stream().filter(g -> !named.contains(g.toString())).collect(Collectors.toSet()),
+        others);
+  }
 
-    /**
-     * With {@code force}, only groups of other deployments count: {@code force} never overrides
-     * their protection.
-     */
-    public AffectedGroups unlessForced(boolean forced) {
-        return forced ? new AffectedGroups(Set.of(), others) : this;
-    }
+  /**
+   * With {@code force}, only groups of other deployments count: {@code force} never overrides their
+   * protection.
+   */
+  public AffectedGroups unlessForced(boolean forced) {
+    return forced ? new AffectedGroups(Set.of(), others) : this;
+  }
 
-    public boolean isEmpty() {
-        return groups.isEmpty() && others == 0;
-    }
+  public boolean isEmpty() {
+    return groups.isEmpty() && others == 0;
+  }
 
-    /** Names of the groups of this deployment, sorted, as {@code <namespace>/<name>}. */
-    public Set<String> named() {
-        return groups.stream()
-                .map(GroupId::toString)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
+  /** Names of the groups of this deployment, sorted, as {@code <namespace>/<name>}. */
+  public Set<String> named() {
+    return groups.stream().map(GroupId::toString).collect(Collectors.toCollection(TreeSet::new));
+  }
 
-    /**
-     * The affected groups as text for users of a namespace; groups of that namespace are shown
-     * without it.
-     */
-    public String described(String namespace) {
-        List<String> all = listed(namespace);
-        return others == 0 || all.size() == 1
-                ? String.join(", ", all)
-                : String.join(", ", all.subList(0, all.size() - 1)) + " and " + all.getLast();
-    }
+  /**
+   * The affected groups as text for users of a namespace; groups of that namespace are shown
+   * without it.
+   */
+  public String described(String namespace) {
+    List<String> all = listed(namespace);
+    return others == 0 || all.size() == 1
+        ? String.join(", ", all)
+        : String.join(", ", all.subList(0, all.size() - 1)) + " and " + all.getLast();
+  }
 
-    /** The same as a list. */
-    public List<String> listed(String namespace) {
-        List<String> words =
-                new ArrayList<>(
-                        named().stream()
-                                .map(
-                                        g ->
-                                                g.startsWith(namespace + "/")
-                                                        ? g.substring(namespace.length() + 1)
-                                                        : g)
-                                .toList());
-        if (others > 0) {
-            words.add(
-                    others
-                            + (others == 1
-                                    ? " group of another deployment"
-                                    : " groups of other deployments"));
-        }
-        return words;
+  /** The same as a list. */
+  public List<String> listed(String namespace) {
+    List<String> words =
+        new ArrayList<>(
+            named().stream()
+                .map(g -> g.startsWith(namespace + "/") ? g.substring(namespace.length() + 1) : g)
+                .toList());
+    if (others > 0) {
+      words.add(
+          others + (others == 1 ? " group of another deployment" : " groups of other deployments"));
     }
+    return words;
+  }
 }

@@ -8,8 +8,8 @@ package io.siterecovery.failover.core.taint;
  */
 public record NodeTaint(String node, String key) {
 
-    @Override
-    public String toString() {
-        return key + " on " + node;
-    }
+  @Override
+  public String toString() {
+    return key + " on " + node;
+  }
 }

@@ -15,22 +15,22 @@ import java.util.Set;
  * @param waitsFor what must happen before the removal, as text for users; empty if nothing
  */
 public record TaintRemovalRecord(
-        Instant until, List<String> removed, List<String> despite, String waitsFor) {
+    Instant until, List<String> removed, List<String> despite, String waitsFor) {
 
-    public TaintRemovalRecord {
-        removed = List.copyOf(removed);
-        despite = List.copyOf(despite);
-    }
+  public TaintRemovalRecord {
+    removed = List.copyOf(removed);
+    despite = List.copyOf(despite);
+  }
 
-    public static TaintRemovalRecord until(Instant end) {
-        return new TaintRemovalRecord(end, List.of(), List.of(), "");
-    }
+  public static TaintRemovalRecord until(Instant end) {
+    return new TaintRemovalRecord(end, List.of(), List.of(), "");
+  }
 
-    public boolean covers(NodeTaint taint) {
-        return removed.contains(taint.toString());
-    }
+  public boolean covers(NodeTaint taint) {
+    return removed.contains(taint.toString());
+  }
 
-    public Set<String> overridden() {
-        return Set.copyOf(despite);
-    }
+  public Set<String> overridden() {
+    return Set.copyOf(despite);
+  }
 }

@@ -17,36 +17,36 @@ import java.util.stream.Collectors;
  */
 public record Taints(List<NodeTaint> blocking, Optional<Check> check, boolean causeGone) {
 
-    public static final Taints NONE = new Taints(List.of(), Optional.empty(), false);
+  public static final Taints NONE = new Taints(List.of(), Optional.empty(), false);
 
-    /** The affected groups, as read from the site's API server. */
-    public record Check(Instant at, AffectedGroups affected) {}
+  /** The affected groups, as read from the site's API server. */
+  public record Check(Instant at, AffectedGroups affected) {}
 
-    public Taints {
-        blocking = List.copyOf(blocking);
-    }
+  public Taints {
+    blocking = List.copyOf(blocking);
+  }
 
-    public static Taints observed(List<NodeTaint> blocking) {
-        return observed(blocking, false);
-    }
+  public static Taints observed(List<NodeTaint> blocking) {
+    return observed(blocking, false);
+  }
 
-    public static Taints observed(List<NodeTaint> blocking, boolean causeGone) {
-        return blocking.isEmpty() ? NONE : new Taints(blocking, Optional.empty(), causeGone);
-    }
+  public static Taints observed(List<NodeTaint> blocking, boolean causeGone) {
+    return blocking.isEmpty() ? NONE : new Taints(blocking, Optional.empty(), causeGone);
+  }
 
-    public boolean isEmpty() {
-        return blocking.isEmpty();
-    }
+  public boolean isEmpty() {
+    return blocking.isEmpty();
+  }
 
-    public Taints withCheck(Optional<Check> result) {
-        return new Taints(blocking, result, causeGone);
-    }
+  public Taints withCheck(Optional<Check> result) {
+    return new Taints(blocking, result, causeGone);
+  }
 
-    public String described() {
-        return described(blocking);
-    }
+  public String described() {
+    return described(blocking);
+  }
 
-    static String described(List<NodeTaint> taints) {
-        return taints.stream().map(NodeTaint::toString).collect(Collectors.joining(", "));
-    }
+  static String described(List<NodeTaint> taints) {
+    return taints.stream().map(NodeTaint::toString).collect(Collectors.joining(", "));
+  }
 }

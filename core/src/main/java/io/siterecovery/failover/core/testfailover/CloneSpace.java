@@ -18,58 +18,52 @@ import org.jspecify.annotations.Nullable;
  */
 public record CloneSpace(int percent) {
 
-    private static final int DEFAULT_PERCENT = 10;
+  private static final int DEFAULT_PERCENT = 10;
 
-    /** The value of a ProtectionZone; 10 percent if it has none. */
-    public static CloneSpace of(@Nullable Integer percent) {
-        return new CloneSpace(percent == null ? DEFAULT_PERCENT : percent);
-    }
+  /** The value of a ProtectionZone; 10 percent if it has none. */
+  public static CloneSpace of(@Nullable Integer percent) {
+    return new CloneSpace(percent == null ? DEFAULT_PERCENT : percent);
+  }
 
-    /** Names storage pools without enough free space for copies of these replicas. */
-    List<String> refusals(Collection<Replica> copied, Map<String, Pool> pools) {
-        List<String> refusals = new ArrayList<>();
-        sizes(copied)
-                .forEach(
-                        (location, kib) -> {
-                            Pool pool = pools.get(location);
-                            long needed = kib * percent / 100;
-                            if (pool != null && pool.freeKib() < needed) {
-                                refusals.add(
-                                        "storage pool %s has %d MiB free, but the test needs %d MiB"
-                                                .formatted(
-                                                        location,
-                                                        pool.freeKib() / 1024,
-                                                        needed / 1024));
-                            }
-                        });
-        return refusals;
-    }
+  /** Names storage pools without enough free space for copies of these replicas. */
+  List<String> refusals(Collection<Replica> copied, Map<String, Pool> pools) {
+    List<String> refusals = new ArrayList<>();
+    sizes(copied)
+        .forEach(
+            (location, kib) -> {
+              Pool pool = pools.get(location);
+              long needed = kib * percent / 100;
+              if (pool != null && pool.freeKib() < needed) {
+                refusals.add(
+                    "storage pool %s has %d MiB free, but the test needs %d MiB"
+                        .formatted(location, pool.freeKib() / 1024, needed / 1024));
+              }
+            });
+    return refusals;
+  }
 
-    /**
-     * Why existing copies have to be removed: less than half of the space that a test needs is
-     * still free.
-     */
-    public Optional<String> shortage(Collection<Replica> copies, Map<String, Pool> pools) {
-        for (Map.Entry<String, Long> size : sizes(copies).entrySet()) {
-            Pool pool = pools.get(size.getKey());
-            if (pool != null && pool.freeKib() < size.getValue() * percent / 200) {
-                return Optional.of(
-                        "storage pool %s has only %d MiB free, which is needed for the production replicas"
-                                .formatted(size.getKey(), pool.freeKib() / 1024));
-            }
-        }
-        return Optional.empty();
+  /**
+   * Why existing copies have to be removed: less than half of the space that a test needs is still
+   * free.
+   */
+  public Optional<String> shortage(Collection<Replica> copies, Map<String, Pool> pools) {
+    for (Map.Entry<String, Long> size : sizes(copies).entrySet()) {
+      Pool pool = pools.get(size.getKey());
+      if (pool != null && pool.freeKib() < size.getValue() * percent / 200) {
+        return Optional.of(
+            "storage pool %s has only %d MiB free, which is needed for the production replicas"
+                .formatted(size.getKey(), pool.freeKib() / 1024));
+      }
     }
+    return Optional.empty();
+  }
 
-    /** Total size by {@code <node>/<pool>}. */
-    private static Map<String, Long> sizes(Collection<Replica> replicas) {
-        Map<String, Long> sizes = new TreeMap<>();
-        replicas.forEach(
-                replica ->
-                        sizes.merge(
-                                replica.node() + "/" + replica.pool(),
-                                replica.sizeKib(),
-                                Long::sum));
-        return sizes;
-    }
+  /** Total size by {@code <node>/<pool>}. */
+  private static Map<String, Long> sizes(Collection<Replica> replicas) {
+    Map<String, Long> sizes = new TreeMap<>();
+    replicas.forEach(
+        replica ->
+            sizes.merge(replica.node() + "/" + replica.pool(), replica.sizeKib(), Long::sum));
+    return sizes;
+  }
 }

@@ -4,24 +4,24 @@ import io.siterecovery.model.TestFailoverStatus.Machine;
 
 /** The state of a VM in a test failover. */
 public enum MachineState {
-    WAITING("Waiting"),
-    STARTING("Starting"),
-    RUNNING("Running"),
-    VERIFIED("Verified"),
-    FAILED("Failed");
+  WAITING("Waiting"),
+  STARTING("Starting"),
+  RUNNING("Running"),
+  VERIFIED("Verified"),
+  FAILED("Failed");
 
-    private final String value;
+  private final String value;
 
-    MachineState(String value) {
-        this.value = value;
-    }
+  MachineState(String value) {
+    this.value = value;
+  }
 
-    /** The value in the TestFailover's status. */
-    public String value() {
-        return value;
-    }
+  /** The value in the TestFailover's status. */
+  public String value() {
+    return value;
+  }
 
-    public boolean matches(Machine machine) {
-        return value.equals(machine.state());
-    }
+  public boolean matches(Machine machine) {
+    return value.equals(machine.state());
+  }
 }

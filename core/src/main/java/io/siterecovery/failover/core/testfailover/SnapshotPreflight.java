@@ -19,197 +19,179 @@ import java.util.regex.Pattern;
  */
 public final class SnapshotPreflight {
 
-    /** The temporary PVC of a clone, which CDI creates in the namespace of the clone's source. */
-    private static final Pattern CLONE =
-            Pattern.compile(
-                    "[^/]+/(tmp-pvc|cdi-tmp)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  /** The temporary PVC of a clone, which CDI creates in the namespace of the clone's source. */
+  private static final Pattern CLONE =
+      Pattern.compile("[^/]+/(tmp-pvc|cdi-tmp)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
-    /**
-     * A disk of the group.
-     *
-     * @param bound whether the active site has bound or reserved this very volume for the PVC
-     */
-    public record Wanted(String vm, String claim, String resource, int volume, boolean bound) {
+  /**
+   * A disk of the group.
+   *
+   * @param bound whether the active site has bound or reserved this very volume for the PVC
+   */
+  public record Wanted(String vm, String claim, String resource, int volume, boolean bound) {
 
-        /** The disk with the binding that these volumes of the active site show. */
-        public Wanted boundBy(Collection<PersistentVolumeFact> active, String namespace) {
-            VolumeHandle handle = new VolumeHandle(resource, volume);
-            return new Wanted(
-                    vm,
-                    claim,
-                    resource,
-                    volume,
-                    active.stream()
-                            .filter(pv -> !pv.phase().equals("Released"))
-                            .filter(
-                                    pv ->
-                                            namespace.equals(pv.claimNamespace())
-                                                    && claim.equals(pv.claimName()))
-                            .map(PersistentVolumeFact::volumeHandle)
-                            .anyMatch(
-                                    other ->
-                                            other != null
-                                                    && VolumeHandle.of(other).equals(handle)));
-        }
+    /** The disk with the binding that these volumes of the active site show. */
+    public Wanted boundBy(Collection<PersistentVolumeFact> active, String namespace) {
+      VolumeHandle handle = new VolumeHandle(resource, volume);
+      return new Wanted(
+          vm,
+          claim,
+          resource,
+          volume,
+          active.stream()
+              .filter(pv -> !pv.phase().equals("Released"))
+              .filter(pv -> namespace.equals(pv.claimNamespace()) && claim.equals(pv.claimName()))
+              .map(PersistentVolumeFact::volumeHandle)
+              .anyMatch(other -> other != null && VolumeHandle.of(other).equals(handle)));
     }
+  }
 
-    /**
-     * A replica as LINSTOR reports it.
-     *
-     * @param upToDate whether each of its volumes is known to be UpToDate
-     * @param resizing whether one of its volumes is being resized
-     */
-    public record Replica(
-            String resource,
-            String node,
-            String pool,
-            boolean diskful,
-            boolean upToDate,
-            boolean resizing,
-            long sizeKib) {}
+  /**
+   * A replica as LINSTOR reports it.
+   *
+   * @param upToDate whether each of its volumes is known to be UpToDate
+   * @param resizing whether one of its volumes is being resized
+   */
+  public record Replica(
+      String resource,
+      String node,
+      String pool,
+      boolean diskful,
+      boolean upToDate,
+      boolean resizing,
+      long sizeKib) {}
 
-    /** A storage pool of a node. */
-    public record Pool(boolean takesSnapshots, long freeKib) {}
+  /** A storage pool of a node. */
+  public record Pool(boolean takesSnapshots, long freeKib) {}
 
-    /**
-     * The state of LINSTOR.
-     *
-     * @param online nodes whose satellite is online
-     * @param pools by {@code <node>/<pool>}
-     * @param unfinished resources of which a snapshot is being taken
-     * @param owners by resource, the PVC for which it was created, as {@code <namespace>/<name>};
-     *     absent if LINSTOR has not recorded it
-     */
-    public record Linstor(
-            Set<String> online,
-            List<Replica> replicas,
-            Map<String, Pool> pools,
-            Set<String> unfinished,
-            Map<String, String> owners) {}
+  /**
+   * The state of LINSTOR.
+   *
+   * @param online nodes whose satellite is online
+   * @param pools by {@code <node>/<pool>}
+   * @param unfinished resources of which a snapshot is being taken
+   * @param owners by resource, the PVC for which it was created, as {@code <namespace>/<name>};
+   *     absent if LINSTOR has not recorded it
+   */
+  public record Linstor(
+      Set<String> online,
+      List<Replica> replicas,
+      Map<String, Pool> pools,
+      Set<String> unfinished,
+      Map<String, String> owners) {}
 
-    /**
-     * @param nodes by resource, the node whose replica is copied
-     * @param refusals reasons against the snapshots; empty if there are none
-     */
-    public record Verdict(Map<String, String> nodes, List<String> refusals) {}
+  /**
+   * @param nodes by resource, the node whose replica is copied
+   * @param refusals reasons against the snapshots; empty if there are none
+   */
+  public record Verdict(Map<String, String> nodes, List<String> refusals) {}
 
-    /**
-     * Validates all disks together.
-     *
-     * @param site nodes of the cluster where the copies are to run
-     * @param namespace of the group
-     */
-    public static Verdict of(
-            List<Wanted> disks,
-            Set<String> site,
-            String namespace,
-            Linstor linstor,
-            CloneSpace space) {
-        Map<String, String> nodes = new HashMap<>();
-        List<String> refusals = new ArrayList<>();
-        for (Wanted disk : disks) {
-            String name = "disk " + disk.claim() + " (" + disk.resource() + ")";
-            List<Replica> all =
-                    linstor.replicas().stream()
-                            .filter(r -> r.resource().equals(disk.resource()) && r.diskful())
-                            .toList();
-            String owner = linstor.owners().get(disk.resource());
-            if (owner != null && !mayBelongTo(owner, namespace, disk)) {
-                refusals.add(
-                        "%s was created for PVC %s according to LINSTOR. If the volume was moved on purpose, correct the properties Aux/csi.storage.k8s.io/pvc/namespace and Aux/csi.storage.k8s.io/pvc/name of its resource definition"
-                                .formatted(name, owner));
-                continue;
-            }
-            for (Replica replica : all) {
-                Pool pool = linstor.pools().get(replica.node() + "/" + replica.pool());
-                if (pool == null || !pool.takesSnapshots()) {
-                    refusals.add(
-                            "%s: storage pool %s of node %s does not support snapshots"
-                                    .formatted(name, replica.pool(), replica.node()));
-                }
-            }
-            if (all.stream().anyMatch(Replica::resizing)) {
-                refusals.add(name + " is being resized");
-            }
-            if (linstor.unfinished().contains(disk.resource())) {
-                refusals.add(name + ": another snapshot is in progress");
-            }
-            List<Replica> usable =
-                    all.stream()
-                            .filter(r -> site.contains(r.node()))
-                            .filter(r -> linstor.online().contains(r.node()))
+  /**
+   * Validates all disks together.
+   *
+   * @param site nodes of the cluster where the copies are to run
+   * @param namespace of the group
+   */
+  public static Verdict of(
+      List<Wanted> disks, Set<String> site, String namespace, Linstor linstor, CloneSpace space) {
+    Map<String, String> nodes = new HashMap<>();
+    List<String> refusals = new ArrayList<>();
+    for (Wanted disk : disks) {
+      String name = "disk " + disk.claim() + " (" + disk.resource() + ")";
+      List<Replica> all =
+          linstor.replicas().stream()
+              .filter(r -> r.resource().equals(disk.resource()) && r.diskful())
+              .toList();
+      String owner = linstor.owners().get(disk.resource());
+      if (owner != null && !mayBelongTo(owner, namespace, disk)) {
+        refusals.add(
+            "%s was created for PVC %s according to LINSTOR. If the volume was moved on purpose, correct the properties Aux/csi.storage.k8s.io/pvc/namespace and Aux/csi.storage.k8s.io/pvc/name of its resource definition"
+                .formatted(name, owner));
+        continue;
+      }
+      for (Replica replica : all) {
+        Pool pool = linstor.pools().get(replica.node() + "/" + replica.pool());
+        if (pool == null || !pool.takesSnapshots()) {
+          refusals.add(
+              "%s: storage pool %s of node %s does not support snapshots"
+                  .formatted(name, replica.pool(), replica.node()));
+        }
+      }
+      if (all.stream().anyMatch(Replica::resizing)) {
+        refusals.add(name + " is being resized");
+      }
+      if (linstor.unfinished().contains(disk.resource())) {
+        refusals.add(name + ": another snapshot is in progress");
+      }
+      List<Replica> usable =
+          all.stream()
+              .filter(r -> site.contains(r.node()))
+              .filter(r -> linstor.online().contains(r.node()))
+              .filter(Replica::upToDate)
+              .toList();
+      if (usable.isEmpty()) {
+        refusals.add(name + why(all, site, linstor.online()));
+      } else {
+        nodes.put(disk.resource(), best(disk, usable, disks, linstor, site));
+      }
+    }
+    List<Replica> copied =
+        linstor.replicas().stream()
+            .filter(replica -> replica.node().equals(nodes.get(replica.resource())))
+            .toList();
+    refusals.addAll(space.refusals(copied, linstor.pools()));
+    return new Verdict(Map.copyOf(nodes), refusals.stream().distinct().toList());
+  }
+
+  /**
+   * LINSTOR records the PVC for which a volume was created, and never updates it. CDI and other
+   * populators create a volume for a temporary PVC and then bind it to the real one, so another
+   * name is no evidence against a binding that Kubernetes shows.
+   */
+  private static boolean mayBelongTo(String owner, String namespace, Wanted disk) {
+    return owner.equals(namespace + "/" + disk.claim())
+        || (disk.bound() && (owner.startsWith(namespace + "/") || CLONE.matcher(owner).matches()));
+  }
+
+  private static String why(List<Replica> all, Set<String> site, Set<String> online) {
+    Set<String> there = new TreeSet<>();
+    for (Replica replica : all) {
+      if (site.contains(replica.node())) {
+        there.add(
+            online.contains(replica.node())
+                ? replica.node() + " is not UpToDate"
+                : replica.node() + " is offline");
+      }
+    }
+    return there.isEmpty()
+        ? " has no replica on the test cluster"
+        : " has no usable replica on the test cluster: " + String.join(", ", there);
+  }
+
+  /** Prefers the node with most disks of the VM, so that the copy finds its disks in one place. */
+  private static String best(
+      Wanted disk, List<Replica> usable, List<Wanted> disks, Linstor linstor, Set<String> site) {
+    List<String> ofVm =
+        disks.stream()
+            .filter(d -> d.vm().equals(disk.vm()))
+            .map(Wanted::resource)
+            .distinct()
+            .toList();
+    return usable.stream()
+        .map(Replica::node)
+        .max(
+            Comparator.<String>comparingLong(
+                    node ->
+                        linstor.replicas().stream()
+                            .filter(r -> r.node().equals(node))
+                            .filter(r -> site.contains(node))
+                            .filter(Replica::diskful)
                             .filter(Replica::upToDate)
-                            .toList();
-            if (usable.isEmpty()) {
-                refusals.add(name + why(all, site, linstor.online()));
-            } else {
-                nodes.put(disk.resource(), best(disk, usable, disks, linstor, site));
-            }
-        }
-        List<Replica> copied =
-                linstor.replicas().stream()
-                        .filter(replica -> replica.node().equals(nodes.get(replica.resource())))
-                        .toList();
-        refusals.addAll(space.refusals(copied, linstor.pools()));
-        return new Verdict(Map.copyOf(nodes), refusals.stream().distinct().toList());
-    }
+                            .filter(r -> ofVm.contains(r.resource()))
+                            .count())
+                .thenComparing(Comparator.reverseOrder()))
+        .orElseThrow();
+  }
 
-    /**
-     * LINSTOR records the PVC for which a volume was created, and never updates it. CDI and other
-     * populators create a volume for a temporary PVC and then bind it to the real one, so another
-     * name is no evidence against a binding that Kubernetes shows.
-     */
-    private static boolean mayBelongTo(String owner, String namespace, Wanted disk) {
-        return owner.equals(namespace + "/" + disk.claim())
-                || (disk.bound()
-                        && (owner.startsWith(namespace + "/") || CLONE.matcher(owner).matches()));
-    }
-
-    private static String why(List<Replica> all, Set<String> site, Set<String> online) {
-        Set<String> there = new TreeSet<>();
-        for (Replica replica : all) {
-            if (site.contains(replica.node())) {
-                there.add(
-                        online.contains(replica.node())
-                                ? replica.node() + " is not UpToDate"
-                                : replica.node() + " is offline");
-            }
-        }
-        return there.isEmpty()
-                ? " has no replica on the test cluster"
-                : " has no usable replica on the test cluster: " + String.join(", ", there);
-    }
-
-    /**
-     * Prefers the node with most disks of the VM, so that the copy finds its disks in one place.
-     */
-    private static String best(
-            Wanted disk,
-            List<Replica> usable,
-            List<Wanted> disks,
-            Linstor linstor,
-            Set<String> site) {
-        List<String> ofVm =
-                disks.stream()
-                        .filter(d -> d.vm().equals(disk.vm()))
-                        .map(Wanted::resource)
-                        .distinct()
-                        .toList();
-        return usable.stream()
-                .map(Replica::node)
-                .max(
-                        Comparator.<String>comparingLong(
-                                        node ->
-                                                linstor.replicas().stream()
-                                                        .filter(r -> r.node().equals(node))
-                                                        .filter(r -> site.contains(node))
-                                                        .filter(Replica::diskful)
-                                                        .filter(Replica::upToDate)
-                                                        .filter(r -> ofVm.contains(r.resource()))
-                                                        .count())
-                                .thenComparing(Comparator.reverseOrder()))
-                .orElseThrow();
-    }
-
-    private SnapshotPreflight() {}
+  private SnapshotPreflight() {}
 }

@@ -19,53 +19,53 @@ import org.jspecify.annotations.Nullable;
  * @param retention how long the copies stay at most
  */
 public record TestObservation(
-        Instant now,
-        boolean deleting,
-        boolean restored,
-        Optional<String> preemptedBy,
-        Request request,
-        Writes writes,
-        @Nullable Long pausedMillis,
-        Optional<Instant> resumed,
-        boolean automatic,
-        Duration retention,
-        Sharing sharing) {
+    Instant now,
+    boolean deleting,
+    boolean restored,
+    Optional<String> preemptedBy,
+    Request request,
+    Writes writes,
+    @Nullable Long pausedMillis,
+    Optional<Instant> resumed,
+    boolean automatic,
+    Duration retention,
+    Sharing sharing) {
 
-    /** Whether the test is part of a RecoveryRun, which says when its copies start. */
-    public enum Sharing {
-        NONE,
-        HELD,
-        RELEASED
-    }
+  /** Whether the test is part of a RecoveryRun, which says when its copies start. */
+  public enum Sharing {
+    NONE,
+    HELD,
+    RELEASED
+  }
 
-    /**
-     * A request for snapshots that this instance has sent. Requests of other instances are not
-     * known here.
-     */
-    public sealed interface Request {
+  /**
+   * A request for snapshots that this instance has sent. Requests of other instances are not known
+   * here.
+   */
+  public sealed interface Request {
 
-        /** No request was sent, or the instance that sent it is gone. */
-        record Unknown() implements Request {}
+    /** No request was sent, or the instance that sent it is gone. */
+    record Unknown() implements Request {}
 
-        record UnderWay() implements Request {}
+    record UnderWay() implements Request {}
 
-        /** LINSTOR reports success. The control plane still checks whether all snapshots exist. */
-        record Answered() implements Request {}
+    /** LINSTOR reports success. The control plane still checks whether all snapshots exist. */
+    record Answered() implements Request {}
 
-        /** LINSTOR has made all snapshots, on nodes that are online. */
-        record Succeeded() implements Request {}
+    /** LINSTOR has made all snapshots, on nodes that are online. */
+    record Succeeded() implements Request {}
 
-        /** LINSTOR rejected the request or did not respond. */
-        record Failed(String why) implements Request {}
-    }
+    /** LINSTOR rejected the request or did not respond. */
+    record Failed(String why) implements Request {}
+  }
 
-    /** Whether production's disks accept writes. */
-    public enum Writes {
-        /** An agent reports that writes to a disk are suspended. */
-        SUSPENDED,
-        /** Not all agents have reported since the last request to LINSTOR. */
-        UNKNOWN,
-        /** All reachable agents have since reported that no disk is suspended. */
-        RUNNING
-    }
+  /** Whether production's disks accept writes. */
+  public enum Writes {
+    /** An agent reports that writes to a disk are suspended. */
+    SUSPENDED,
+    /** Not all agents have reported since the last request to LINSTOR. */
+    UNKNOWN,
+    /** All reachable agents have since reported that no disk is suspended. */
+    RUNNING
+  }
 }

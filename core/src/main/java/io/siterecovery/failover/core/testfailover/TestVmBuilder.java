@@ -27,150 +27,140 @@ import java.util.Set;
  */
 public final class TestVmBuilder {
 
-    /**
-     * Annotations with these prefixes are kept on the guest's pod, because only KubeVirt reads
-     * them.
-     */
-    private static final List<String> HARMLESS = List.of("kubevirt.io/", "vm.kubevirt.io/");
+  /**
+   * Annotations with these prefixes are kept on the guest's pod, because only KubeVirt reads them.
+   */
+  private static final List<String> HARMLESS = List.of("kubevirt.io/", "vm.kubevirt.io/");
 
-    /** Devices that pass hardware of the host to the guest, including network cards. */
-    private static final List<String> HARDWARE = List.of("hostDevices", "gpus");
+  /** Devices that pass hardware of the host to the guest, including network cards. */
+  private static final List<String> HARDWARE = List.of("hostDevices", "gpus");
 
-    /**
-     * The copy, ready to be created and started.
-     *
-     * @param test uid of the TestFailover, which becomes a label of the copy
-     * @param localDiscs PVCs of CDs that are not replicated; the copy starts without them
-     */
-    public static ObjectNode of(
-            JsonNode vm, String namespace, String test, Set<String> localDiscs) {
-        ObjectNode copy =
-                DefinitionCopy.of(
-                        ResourceKind.VIRTUAL_MACHINE,
-                        vm,
-                        new Adaptation(
-                                Map.of(),
-                                Map.of(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                localDiscs));
-        GuestIdentity.complete(copy);
-        ObjectNode metadata = copy.withObject("/metadata");
-        metadata.put("namespace", namespace);
-        metadata.remove("annotations");
-        metadata.withObject("/labels").put(ApiGroups.TEST_LABEL, test);
-        ObjectNode spec = copy.withObject("/spec");
-        spec.remove("running");
-        spec.put("runStrategy", "Always");
-        ObjectNode template = spec.withObject("/template");
-        if (template.at("/metadata/annotations") instanceof ObjectNode annotations) {
-            annotations.retain(
-                    annotations.properties().stream()
-                            .map(Map.Entry::getKey)
-                            .filter(key -> HARMLESS.stream().anyMatch(key::startsWith))
-                            .toList());
-        }
-        ObjectNode guest = template.withObject("/spec");
-        // A copy must never evict a production VM from its node.
-        guest.remove("priorityClassName");
-        ObjectNode domain = guest.withObject("/domain");
-        if (domain.get("firmware") instanceof ObjectNode firmware) {
-            firmware.remove("serial");
-        }
-        ObjectNode devices = domain.withObject("/devices");
-        devices.remove(HARDWARE);
-        // ResourceClaims allocate hardware, and do not exist in the test namespace.
-        guest.remove("resourceClaims");
-        isolate(guest, devices);
-        withoutDumps(guest, devices);
-        guest.path("volumes").forEach(TestVmBuilder::withoutHostFile);
-        return copy;
+  /**
+   * The copy, ready to be created and started.
+   *
+   * @param test uid of the TestFailover, which becomes a label of the copy
+   * @param localDiscs PVCs of CDs that are not replicated; the copy starts without them
+   */
+  public static ObjectNode of(JsonNode vm, String namespace, String test, Set<String> localDiscs) {
+    ObjectNode copy =
+        DefinitionCopy.of(
+            ResourceKind.VIRTUAL_MACHINE,
+            vm,
+            new Adaptation(Map.of(), Map.of(), Optional.empty(), Optional.empty(), localDiscs));
+    GuestIdentity.complete(copy);
+    ObjectNode metadata = copy.withObject("/metadata");
+    metadata.put("namespace", namespace);
+    metadata.remove("annotations");
+    metadata.withObject("/labels").put(ApiGroups.TEST_LABEL, test);
+    ObjectNode spec = copy.withObject("/spec");
+    spec.remove("running");
+    spec.put("runStrategy", "Always");
+    ObjectNode template = spec.withObject("/template");
+    if (template.at("/metadata/annotations") instanceof ObjectNode annotations) {
+      annotations.retain(
+          annotations.properties().stream()
+              .map(Map.Entry::getKey)
+              .filter(key -> HARMLESS.stream().anyMatch(key::startsWith))
+              .toList());
     }
-
-    /**
-     * Replaces a file of the node with an empty disk. The Pod Security level of the VM's namespace
-     * may forbid host paths, and it does not apply in the test's namespace.
-     */
-    private static void withoutHostFile(JsonNode volume) {
-        if (volume instanceof ObjectNode disk && disk.has("hostDisk")) {
-            String capacity = disk.remove("hostDisk").path("capacity").asText("0");
-            disk.putObject("emptyDisk").put("capacity", capacity.equals("0") ? "1Gi" : capacity);
-        }
+    ObjectNode guest = template.withObject("/spec");
+    // A copy must never evict a production VM from its node.
+    guest.remove("priorityClassName");
+    ObjectNode domain = guest.withObject("/domain");
+    if (domain.get("firmware") instanceof ObjectNode firmware) {
+      firmware.remove("serial");
     }
+    ObjectNode devices = domain.withObject("/devices");
+    devices.remove(HARDWARE);
+    // ResourceClaims allocate hardware, and do not exist in the test namespace.
+    guest.remove("resourceClaims");
+    isolate(guest, devices);
+    withoutDumps(guest, devices);
+    guest.path("volumes").forEach(TestVmBuilder::withoutHostFile);
+    return copy;
+  }
 
-    /** A PVC that the copy needs besides its disks, and that the test's namespace lacks. */
-    public static Optional<String> missingClaim(JsonNode copy, Set<String> copied) {
-        return References.of(copy).stream()
-                .filter(reference -> reference.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))
-                .map(Reference::name)
-                .filter(claim -> !copied.contains(claim))
-                .findFirst();
+  /**
+   * Replaces a file of the node with an empty disk. The Pod Security level of the VM's namespace
+   * may forbid host paths, and it does not apply in the test's namespace.
+   */
+  private static void withoutHostFile(JsonNode volume) {
+    if (volume instanceof ObjectNode disk && disk.has("hostDisk")) {
+      String capacity = disk.remove("hostDisk").path("capacity").asText("0");
+      disk.putObject("emptyDisk").put("capacity", capacity.equals("0") ? "1Gi" : capacity);
     }
+  }
 
-    /** What the copy of a VM starts without; empty if it has everything. */
-    public static Optional<String> omissions(
-            Set<String> localDiscs, boolean keepsState, List<PersistentVolumeClaimFact> disks) {
-        List<String> notes = new ArrayList<>();
-        if (!localDiscs.isEmpty()) {
-            notes.add(
-                    "started without unreplicated CD-ROMs, memory dumps or new disks (%.500s)"
-                            .formatted(String.join(", ", localDiscs.stream().sorted().toList())));
-        }
-        if (keepsState && disks.stream().allMatch(pvc -> pvc.stateOf() == null)) {
-            notes.add(
-                    "started with empty TPM and EFI state, because this site has no PVC that holds it");
-        }
-        return notes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", notes));
+  /** A PVC that the copy needs besides its disks, and that the test's namespace lacks. */
+  public static Optional<String> missingClaim(JsonNode copy, Set<String> copied) {
+    return References.of(copy).stream()
+        .filter(reference -> reference.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))
+        .map(Reference::name)
+        .filter(claim -> !copied.contains(claim))
+        .findFirst();
+  }
+
+  /** What the copy of a VM starts without; empty if it has everything. */
+  public static Optional<String> omissions(
+      Set<String> localDiscs, boolean keepsState, List<PersistentVolumeClaimFact> disks) {
+    List<String> notes = new ArrayList<>();
+    if (!localDiscs.isEmpty()) {
+      notes.add(
+          "started without unreplicated CD-ROMs, memory dumps or new disks (%.500s)"
+              .formatted(String.join(", ", localDiscs.stream().sorted().toList())));
     }
-
-    /**
-     * Why a guest that works in production may be unreachable in a test; empty if the VM has the
-     * pod network only, as its copy does.
-     */
-    public static Optional<String> addressHint(JsonNode original) {
-        return original.at("/spec/template/spec/networks")
-                        .valueStream()
-                        .anyMatch(n -> n.has("multus"))
-                ? Optional.of(
-                        "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, use guest agent checks instead of network probes")
-                : Optional.empty();
+    if (keepsState && disks.stream().allMatch(pvc -> pvc.stateOf() == null)) {
+      notes.add("started with empty TPM and EFI state, because this site has no PVC that holds it");
     }
+    return notes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", notes));
+  }
 
-    private static void isolate(ObjectNode guest, ObjectNode devices) {
-        JsonNode first = devices.path("interfaces").path(0);
-        boolean none =
-                first.isMissingNode()
-                        && devices.path("autoattachPodInterface").isBoolean()
-                        && !devices.path("autoattachPodInterface").asBoolean();
-        guest.remove("networks");
-        devices.remove("interfaces");
-        if (none) {
-            return;
-        }
-        String name = first.path("name").asText("default");
-        ObjectNode nic = devices.putArray("interfaces").addObject().put("name", name);
-        if (first.has("model")) {
-            nic.set("model", first.get("model"));
-        }
-        nic.putObject("masquerade");
-        guest.putArray("networks").addObject().put("name", name).putObject("pod");
+  /**
+   * Why a guest that works in production may be unreachable in a test; empty if the VM has the pod
+   * network only, as its copy does.
+   */
+  public static Optional<String> addressHint(JsonNode original) {
+    return original.at("/spec/template/spec/networks").valueStream().anyMatch(n -> n.has("multus"))
+        ? Optional.of(
+            "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, use guest agent checks instead of network probes")
+        : Optional.empty();
+  }
+
+  private static void isolate(ObjectNode guest, ObjectNode devices) {
+    JsonNode first = devices.path("interfaces").path(0);
+    boolean none =
+        first.isMissingNode()
+            && devices.path("autoattachPodInterface").isBoolean()
+            && !devices.path("autoattachPodInterface").asBoolean();
+    guest.remove("networks");
+    devices.remove("interfaces");
+    if (none) {
+      return;
     }
-
-    /** Removes memory dumps, because the disks to which KubeVirt writes them are not copied. */
-    private static void withoutDumps(ObjectNode guest, ObjectNode devices) {
-        if (!(guest.get("volumes") instanceof ArrayNode volumes)) {
-            return;
-        }
-        for (int i = volumes.size() - 1; i >= 0; i--) {
-            if (volumes.get(i).has("memoryDump")) {
-                String name = volumes.get(i).path("name").asText();
-                volumes.remove(i);
-                if (devices.get("disks") instanceof ArrayNode disks) {
-                    disks.removeIf(disk -> disk.path("name").asText().equals(name));
-                }
-            }
-        }
+    String name = first.path("name").asText("default");
+    ObjectNode nic = devices.putArray("interfaces").addObject().put("name", name);
+    if (first.has("model")) {
+      nic.set("model", first.get("model"));
     }
+    nic.putObject("masquerade");
+    guest.putArray("networks").addObject().put("name", name).putObject("pod");
+  }
 
-    private TestVmBuilder() {}
+  /** Removes memory dumps, because the disks to which KubeVirt writes them are not copied. */
+  private static void withoutDumps(ObjectNode guest, ObjectNode devices) {
+    if (!(guest.get("volumes") instanceof ArrayNode volumes)) {
+      return;
+    }
+    for (int i = volumes.size() - 1; i >= 0; i--) {
+      if (volumes.get(i).has("memoryDump")) {
+        String name = volumes.get(i).path("name").asText();
+        volumes.remove(i);
+        if (devices.get("disks") instanceof ArrayNode disks) {
+          disks.removeIf(disk -> disk.path("name").asText().equals(name));
+        }
+      }
+    }
+  }
+
+  private TestVmBuilder() {}
 }

@@ -14,73 +14,72 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HeldBackEditsTest extends DefinitionScene {
-    private static final String VM =
-            "{metadata: {name: web, namespace: shop, uid: u1}, spec: {running: false, template: {spec: {nodeSelector: {zone: %s}}}}}";
+  private static final String VM =
+      "{metadata: {name: web, namespace: shop, uid: u1}, spec: {running: false, template: {spec: {nodeSelector: {zone: %s}}}}}";
 
-    /** No node at the standby site matches the edited selector. */
-    private record NoMatchingNode(boolean isCurrent, boolean replacesDisk) implements StandbyCheck {
-        @Override
-        public boolean isAvailable(ObjectRef id) {
-            return true;
-        }
-
-        @Override
-        public boolean describes(JsonNode source) {
-            return isCurrent;
-        }
-
-        @Override
-        public Optional<Obstacle> newObstacle(boolean sizeOnly) {
-            return Optional.of(
-                            new Obstacle(
-                                    "shop", "web", Obstacle.Cause.REQUIREMENTS, "requires zone=b"))
-                    .filter(_ -> !sizeOnly);
-        }
+  /** No node at the standby site matches the edited selector. */
+  private record NoMatchingNode(boolean isCurrent, boolean replacesDisk) implements StandbyCheck {
+    @Override
+    public boolean isAvailable(ObjectRef id) {
+      return true;
     }
 
-    @Test
-    void an_edit_that_fits_no_node_blocks_only_planned_failovers() throws Exception {
-        Step.Defer step =
-                (Step.Defer) edit(copy(VM.formatted("a")), new NoMatchingNode(true, false));
-        SyncResult result =
-                new SyncResult(Optional.of(DIRECTION.to()), true, 1, List.of(step.problem()));
-
-        assertThat(result.preventing(DIRECTION.to()))
-                .singleElement()
-                .asString()
-                .contains("web keeps its previous definition", "requires zone=b", "Undo the edit");
-        assertThat(result.unusableAt(DIRECTION.to())).isEmpty();
+    @Override
+    public boolean describes(JsonNode source) {
+      return isCurrent;
     }
 
-    @Test
-    void an_edit_waits_for_the_facts_about_it() throws Exception {
-        assertThat(edit(copy(VM.formatted("a")), new NoMatchingNode(false, false)))
-                .isInstanceOf(Step.Superseded.class);
+    @Override
+    public Optional<Obstacle> newObstacle(boolean sizeOnly) {
+      return Optional.of(
+              new Obstacle("shop", "web", Obstacle.Cause.REQUIREMENTS, "requires zone=b"))
+          .filter(_ -> !sizeOnly);
     }
+  }
 
-    @Test
-    void a_definition_with_an_outdated_disk_is_not_kept() throws Exception {
-        assertThat(edit(copy(VM.formatted("a")), new NoMatchingNode(true, true)))
-                .isInstanceOf(Step.Update.class);
-    }
+  @Test
+  void an_edit_that_fits_no_node_blocks_only_planned_failovers() throws Exception {
+    Step.Defer step = (Step.Defer) edit(copy(VM.formatted("a")), new NoMatchingNode(true, false));
+    SyncResult result =
+        new SyncResult(Optional.of(DIRECTION.to()), true, 1, List.of(step.problem()));
 
-    @Test
-    void a_selector_that_the_site_rewrites_holds_nothing_back() throws Exception {
-        ObjectNode found = copy(VM.formatted("a"));
-        found.withObject("/metadata/annotations")
-                .put(
-                        ApiGroups.SITE_CHANGES,
-                        yaml("{spec: {template: {spec: {nodeSelector: {zone: a}}}}}").toString());
+    assertThat(result.preventing(DIRECTION.to()))
+        .singleElement()
+        .asString()
+        .contains("web keeps its previous definition", "requires zone=b", "Undo the edit");
+    assertThat(result.unusableAt(DIRECTION.to())).isEmpty();
+  }
 
-        assertThat(edit(found, new NoMatchingNode(true, false))).isInstanceOf(Step.Update.class);
-    }
+  @Test
+  void an_edit_waits_for_the_facts_about_it() throws Exception {
+    assertThat(edit(copy(VM.formatted("a")), new NoMatchingNode(false, false)))
+        .isInstanceOf(Step.Superseded.class);
+  }
 
-    private Step edit(JsonNode found, StandbyCheck standby) throws Exception {
-        return mending.step(
-                pair(ResourceKind.VIRTUAL_MACHINE),
-                Optional.of(yaml(VM.formatted("b"))),
-                Optional.of(found),
-                Optional.empty(),
-                standby);
-    }
+  @Test
+  void a_definition_with_an_outdated_disk_is_not_kept() throws Exception {
+    assertThat(edit(copy(VM.formatted("a")), new NoMatchingNode(true, true)))
+        .isInstanceOf(Step.Update.class);
+  }
+
+  @Test
+  void a_selector_that_the_site_rewrites_holds_nothing_back() throws Exception {
+    ObjectNode found = copy(VM.formatted("a"));
+    found
+        .withObject("/metadata/annotations")
+        .put(
+            ApiGroups.SITE_CHANGES,
+            yaml("{spec: {template: {spec: {nodeSelector: {zone: a}}}}}").toString());
+
+    assertThat(edit(found, new NoMatchingNode(true, false))).isInstanceOf(Step.Update.class);
+  }
+
+  private Step edit(JsonNode found, StandbyCheck standby) throws Exception {
+    return mending.step(
+        pair(ResourceKind.VIRTUAL_MACHINE),
+        Optional.of(yaml(VM.formatted("b"))),
+        Optional.of(found),
+        Optional.empty(),
+        standby);
+  }
 }

@@ -41,170 +41,165 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** One host of the source is dead. The source's API server shows its VMs forever. */
 class LostHostTest extends FailoverScene {
 
-    private static final NodeReport DEAD =
-            lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
-    private static final NodeReport ALONE = alone(ConnectionState.CONNECTING);
+  private static final NodeReport DEAD =
+      lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
+  private static final NodeReport ALONE = alone(ConnectionState.CONNECTING);
 
-    @Test
-    void with_force_its_vms_count_as_stopped_once_their_stop_was_requested() {
-        world.replication = replication(DEAD, ALONE);
-        world.source = left(Set.of("n1"));
-        world.inspection = Optional.of(leftOn("n1"));
-        StoppingVms stopping = new StoppingVms(emergency(Kind.CONFIRMED_EMERGENCY), LATER);
-        assertThat(decide(stopping).next()).isInstanceOf(Proving.class);
-        assertThat(decide(new Proving(stopping.accepted(), CLOSED_AT, LATER)).next())
-                .isInstanceOfSatisfying(Granting.class, g -> assertThat(g.by()).isEqualTo(Rule.F));
-        world.source = left(Set.of());
-        assertThat(decide(stopping).next()).isEqualTo(stopping);
-    }
+  @Test
+  void with_force_its_vms_count_as_stopped_once_their_stop_was_requested() {
+    world.replication = replication(DEAD, ALONE);
+    world.source = left(Set.of("n1"));
+    world.inspection = Optional.of(leftOn("n1"));
+    StoppingVms stopping = new StoppingVms(emergency(Kind.CONFIRMED_EMERGENCY), LATER);
+    assertThat(decide(stopping).next()).isInstanceOf(Proving.class);
+    assertThat(decide(new Proving(stopping.accepted(), CLOSED_AT, LATER)).next())
+        .isInstanceOfSatisfying(Granting.class, g -> assertThat(g.by()).isEqualTo(Rule.F));
+    world.source = left(Set.of());
+    assertThat(decide(stopping).next()).isEqualTo(stopping);
+  }
 
-    @ParameterizedTest
-    @EnumSource(names = {"PLANNED", "PARTIAL", "EMERGENCY"})
-    void without_force_they_are_waited_for(Kind kind) {
-        world.replication = replication(DEAD, ALONE);
-        world.source = left(Set.of("n1"));
-        StoppingVms stopping = new StoppingVms(emergency(kind), LATER);
-        assertThat(decide(stopping).next()).isEqualTo(stopping);
-    }
+  @ParameterizedTest
+  @EnumSource(names = {"PLANNED", "PARTIAL", "EMERGENCY"})
+  void without_force_they_are_waited_for(Kind kind) {
+    world.replication = replication(DEAD, ALONE);
+    world.source = left(Set.of("n1"));
+    StoppingVms stopping = new StoppingVms(emergency(kind), LATER);
+    assertThat(decide(stopping).next()).isEqualTo(stopping);
+  }
 
-    @Test
-    void vms_left_on_a_live_host_are_awaited() {
-        world.replication = replication(DEAD, ALONE);
-        world.source = left(Set.of("n1", "n1b"));
-        StoppingVms stopping = new StoppingVms(emergency(Kind.CONFIRMED_EMERGENCY), LATER);
-        assertThat(decide(stopping).next()).isEqualTo(stopping);
-        world.source = left(Set.of("n1"));
-        world.inspection = Optional.of(leftOn("n1b"));
-        Proving proving = new Proving(stopping.accepted(), CLOSED_AT, LATER);
-        assertThat(decide(proving).next()).isEqualTo(proving);
-    }
+  @Test
+  void vms_left_on_a_live_host_are_awaited() {
+    world.replication = replication(DEAD, ALONE);
+    world.source = left(Set.of("n1", "n1b"));
+    StoppingVms stopping = new StoppingVms(emergency(Kind.CONFIRMED_EMERGENCY), LATER);
+    assertThat(decide(stopping).next()).isEqualTo(stopping);
+    world.source = left(Set.of("n1"));
+    world.inspection = Optional.of(leftOn("n1b"));
+    Proving proving = new Proving(stopping.accepted(), CLOSED_AT, LATER);
+    assertThat(decide(proving).next()).isEqualTo(proving);
+  }
 
-    @Test
-    void a_host_with_a_live_agent_or_connection_is_not_lost() {
-        assertThat(lost(DEAD, ALONE)).containsExactly("n1");
-        assertThat(lost(lastWord(new Heartbeat.Received("run-1", NOW, true)), ALONE)).isEmpty();
-        assertThat(lost(DEAD, alone(ConnectionState.CONNECTED))).isEmpty();
-        assertThat(lost(DEAD)).isEmpty();
-    }
+  @Test
+  void a_host_with_a_live_agent_or_connection_is_not_lost() {
+    assertThat(lost(DEAD, ALONE)).containsExactly("n1");
+    assertThat(lost(lastWord(new Heartbeat.Received("run-1", NOW, true)), ALONE)).isEmpty();
+    assertThat(lost(DEAD, alone(ConnectionState.CONNECTED))).isEmpty();
+    assertThat(lost(DEAD)).isEmpty();
+  }
 
-    /** Its agent has ended, and only the link between the sites is cut. */
-    @Test
-    void a_host_that_its_neighbours_see_is_alive() {
-        assertThat(lost(DEAD, ALONE, neighbour(ConnectionState.CONNECTED))).isEmpty();
-        assertThat(lost(DEAD, ALONE, neighbour(ConnectionState.CONNECTING))).containsExactly("n1");
-    }
+  /** Its agent has ended, and only the link between the sites is cut. */
+  @Test
+  void a_host_that_its_neighbours_see_is_alive() {
+    assertThat(lost(DEAD, ALONE, neighbour(ConnectionState.CONNECTED))).isEmpty();
+    assertThat(lost(DEAD, ALONE, neighbour(ConnectionState.CONNECTING))).containsExactly("n1");
+  }
 
-    @Test
-    void a_host_that_never_reported_the_disks_is_lost_if_its_agent_is_not_reporting() {
-        assertThat(neverHeard(new Heartbeat.Missing(), ALONE)).containsExactly("n1");
-        assertThat(neverHeard(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true), ALONE))
-                .containsExactly("n1");
-        assertThat(neverHeard(new Heartbeat.Received("run-1", NOW, true), ALONE)).isEmpty();
-        assertThat(neverHeard(new Heartbeat.Missing(), alone(ConnectionState.CONNECTED))).isEmpty();
-    }
+  @Test
+  void a_host_that_never_reported_the_disks_is_lost_if_its_agent_is_not_reporting() {
+    assertThat(neverHeard(new Heartbeat.Missing(), ALONE)).containsExactly("n1");
+    assertThat(neverHeard(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true), ALONE))
+        .containsExactly("n1");
+    assertThat(neverHeard(new Heartbeat.Received("run-1", NOW, true), ALONE)).isEmpty();
+    assertThat(neverHeard(new Heartbeat.Missing(), alone(ConnectionState.CONNECTED))).isEmpty();
+  }
 
-    /** KubeVirt names no node for a VMI before its guest begins. */
-    @Test
-    void a_vm_that_was_starting_there_is_where_its_launcher_pods_are() {
-        Map<String, String> owners = Map.of("pod", "vm", "pod-2", "vm", "other", "b");
-        Map<String, String> hosts = Map.of("vm", "", "pod", "n1", "pod-2", "n2", "other", "n1");
-        SourceInspection one =
-                new SourceInspection(List.of("vm"), List.of("pod"), List.of(), owners, hosts);
-        assertThat(one.withoutHosts(Set.of("n1")).leftovers()).isEmpty();
-        SourceInspection two =
-                new SourceInspection(
-                        List.of("vm"), List.of("pod", "pod-2"), List.of(), owners, hosts);
-        assertThat(two.withoutHosts(Set.of("n1")).leftovers()).hasSize(2);
-        SourceInspection none =
-                new SourceInspection(List.of("vm"), List.of("other"), List.of(), owners, hosts);
-        assertThat(none.withoutHosts(Set.of("n1")).leftovers()).hasSize(1);
-    }
+  /** KubeVirt names no node for a VMI before its guest begins. */
+  @Test
+  void a_vm_that_was_starting_there_is_where_its_launcher_pods_are() {
+    Map<String, String> owners = Map.of("pod", "vm", "pod-2", "vm", "other", "b");
+    Map<String, String> hosts = Map.of("vm", "", "pod", "n1", "pod-2", "n2", "other", "n1");
+    SourceInspection one =
+        new SourceInspection(List.of("vm"), List.of("pod"), List.of(), owners, hosts);
+    assertThat(one.withoutHosts(Set.of("n1")).leftovers()).isEmpty();
+    SourceInspection two =
+        new SourceInspection(List.of("vm"), List.of("pod", "pod-2"), List.of(), owners, hosts);
+    assertThat(two.withoutHosts(Set.of("n1")).leftovers()).hasSize(2);
+    SourceInspection none =
+        new SourceInspection(List.of("vm"), List.of("other"), List.of(), owners, hosts);
+    assertThat(none.withoutHosts(Set.of("n1")).leftovers()).hasSize(1);
+  }
 
-    /** A user has to act, so half a minute of waiting would not help. */
-    @Test
-    void a_host_that_just_reported_may_return_but_one_that_is_long_unreachable_does_not() {
-        NodeReport lately = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
-        NodeReport longAgo = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
-        assertThat(LostHosts.areConfirmedLost(replication(lately, ALONE), Set.of("n1"), NOW))
-                .isFalse();
-        assertThat(LostHosts.areConfirmedLost(replication(longAgo, ALONE), Set.of("n1"), NOW))
-                .isTrue();
-    }
+  /** A user has to act, so half a minute of waiting would not help. */
+  @Test
+  void a_host_that_just_reported_may_return_but_one_that_is_long_unreachable_does_not() {
+    NodeReport lately = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
+    NodeReport longAgo = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
+    assertThat(LostHosts.areConfirmedLost(replication(lately, ALONE), Set.of("n1"), NOW)).isFalse();
+    assertThat(LostHosts.areConfirmedLost(replication(longAgo, ALONE), Set.of("n1"), NOW)).isTrue();
+  }
 
-    private static Set<String> neverHeard(Heartbeat heartbeat, NodeReport observer) {
-        Replication observed = replication(observer);
-        Replication with =
-                new Replication(
-                        observed.volumes(),
-                        observed.reports(),
-                        Set.of(),
-                        List.of(new Replication.Host(SOURCE, "n1", heartbeat)));
-        return LostHosts.of(with, SOURCE, TARGET, NOW);
-    }
+  private static Set<String> neverHeard(Heartbeat heartbeat, NodeReport observer) {
+    Replication observed = replication(observer);
+    Replication with =
+        new Replication(
+            observed.volumes(),
+            observed.reports(),
+            Set.of(),
+            List.of(new Replication.Host(SOURCE, "n1", heartbeat)));
+    return LostHosts.of(with, SOURCE, TARGET, NOW);
+  }
 
-    @Test
-    void it_is_named_with_its_vms_and_the_command_before_anything_is_stopped() {
-        StopObstacles stuck =
-                new StopObstacles(
-                        Map.of("n1", Set.of("db", "web")), List.of(), List.of(), List.of(), false);
-        Refusal refusal = stuck.onLostHosts(GROUP, SOURCE, TARGET).orElseThrow();
-        assertThat(refusal.message())
-                .startsWith(
-                        "db, web cannot be stopped on cluster1 because node n1 is unreachable\n")
-                .contains("make sure that node n1 is powered off")
-                .contains("--emergency --force");
-    }
+  @Test
+  void it_is_named_with_its_vms_and_the_command_before_anything_is_stopped() {
+    StopObstacles stuck =
+        new StopObstacles(
+            Map.of("n1", Set.of("db", "web")), List.of(), List.of(), List.of(), false);
+    Refusal refusal = stuck.onLostHosts(GROUP, SOURCE, TARGET).orElseThrow();
+    assertThat(refusal.message())
+        .startsWith("db, web cannot be stopped on cluster1 because node n1 is unreachable\n")
+        .contains("make sure that node n1 is powered off")
+        .contains("--emergency --force");
+  }
 
-    private static Set<String> lost(NodeReport... reports) {
-        return LostHosts.of(replication(reports), SOURCE, TARGET, NOW);
-    }
+  private static Set<String> lost(NodeReport... reports) {
+    return LostHosts.of(replication(reports), SOURCE, TARGET, NOW);
+  }
 
-    private static NodeReport lastWord(Heartbeat heartbeat) {
-        NodeReport at = with(sourceReport(), s -> role(s, Role.PRIMARY));
-        return new NodeReport(SOURCE, "site1", "n1", at.state(), heartbeat, 50);
-    }
+  private static NodeReport lastWord(Heartbeat heartbeat) {
+    NodeReport at = with(sourceReport(), s -> role(s, Role.PRIMARY));
+    return new NodeReport(SOURCE, "site1", "n1", at.state(), heartbeat, 50);
+  }
 
-    private static NodeReport neighbour(ConnectionState connection) {
-        NodeReport observed = alone(connection);
-        return new NodeReport(SOURCE, "site1", "n1b", observed.state(), observed.heartbeat(), 50);
-    }
+  private static NodeReport neighbour(ConnectionState connection) {
+    NodeReport observed = alone(connection);
+    return new NodeReport(SOURCE, "site1", "n1b", observed.state(), observed.heartbeat(), 50);
+  }
 
-    private static NodeReport alone(ConnectionState connection) {
-        return with(targetReport(), s -> peer(s, p -> peer(p, connection, Role.UNKNOWN, 0L)));
-    }
+  private static NodeReport alone(ConnectionState connection) {
+    return with(targetReport(), s -> peer(s, p -> peer(p, connection, Role.UNKNOWN, 0L)));
+  }
 
-    private static Side left(Set<String> hosts) {
-        return new Side(
+  private static Side left(Set<String> hosts) {
+    return new Side(
+        true,
+        List.of(
+            new Vm(
+                "vm",
                 true,
-                List.of(
-                        new Vm(
-                                "vm",
-                                true,
-                                Power.BETWEEN,
-                                Optional.of(CLAIM),
-                                Optional.of(CLAIM),
-                                "",
-                                Optional.empty(),
-                                new Remains(hosts, true))));
-    }
+                Power.BETWEEN,
+                Optional.of(CLAIM),
+                Optional.of(CLAIM),
+                "",
+                Optional.empty(),
+                new Remains(hosts, true))));
+  }
 
-    private static SourceInspection leftOn(String host) {
-        return new SourceInspection(
-                List.of("vm"), List.of(), List.of(), Map.of(), Map.of("vm", host));
-    }
+  private static SourceInspection leftOn(String host) {
+    return new SourceInspection(List.of("vm"), List.of(), List.of(), Map.of(), Map.of("vm", host));
+  }
 
-    private static AcceptedFailover emergency(Kind kind) {
-        return new AcceptedFailover(
-                accepted().uid(),
-                accepted().name(),
-                accepted().origin(),
-                accepted().originName(),
-                GROUP,
-                SOURCE,
-                TARGET,
-                kind,
-                kind == Kind.CONFIRMED_EMERGENCY,
-                NOW,
-                accepted().limits());
-    }
+  private static AcceptedFailover emergency(Kind kind) {
+    return new AcceptedFailover(
+        accepted().uid(),
+        accepted().name(),
+        accepted().origin(),
+        accepted().originName(),
+        GROUP,
+        SOURCE,
+        TARGET,
+        kind,
+        kind == Kind.CONFIRMED_EMERGENCY,
+        NOW,
+        accepted().limits());
+  }
 }

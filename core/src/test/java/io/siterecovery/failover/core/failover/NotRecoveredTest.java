@@ -42,198 +42,182 @@ import org.junit.jupiter.api.Test;
 /** VMs that are left behind, and failovers that fetch them later. */
 class NotRecoveredTest extends FailoverScene {
 
-    @Test
-    void the_target_is_granted_the_group_without_those_that_stay_behind() {
-        AcceptedFailover accepted =
-                accepted().withNotRecovered(List.of(new NotRecovered("typo", "exists nowhere")));
-        world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), nowhere("typo")));
-        world.target = world.source;
-        world.replication =
-                new Replication(
-                        Stream.concat(
-                                        world.replication.volumes().stream(),
-                                        Stream.of(
-                                                new GroupVolume(
-                                                        "typo", "?", Optional.empty(), 0, "?")))
-                                .toList(),
-                        world.replication.reports());
-        assertThat(decide(new Proving(accepted(), CLOSED_AT, LATER)).next())
-                .as("whole")
-                .isInstanceOf(Proving.class);
-        assertThat(decide(new Proving(accepted, CLOSED_AT, LATER)).next())
-                .isInstanceOf(Granting.class);
-        Decision decision = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
-        world.ownership = ((WriteOwnership) decision.effects().getFirst()).next();
-        assertThat(world.ownership.notRecoveredAt(TARGET)).containsExactly("typo");
-        world.target = new Side(true, List.of(vm("vm", Power.UP, ""), nowhere("typo")));
-        assertThat(decide(new StartingVms(accepted, LATER)).next())
-                .isEqualTo(new Completed(accepted));
-    }
+  @Test
+  void the_target_is_granted_the_group_without_those_that_stay_behind() {
+    AcceptedFailover accepted =
+        accepted().withNotRecovered(List.of(new NotRecovered("typo", "exists nowhere")));
+    world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), nowhere("typo")));
+    world.target = world.source;
+    world.replication =
+        new Replication(
+            Stream.concat(
+                    world.replication.volumes().stream(),
+                    Stream.of(new GroupVolume("typo", "?", Optional.empty(), 0, "?")))
+                .toList(),
+            world.replication.reports());
+    assertThat(decide(new Proving(accepted(), CLOSED_AT, LATER)).next())
+        .as("whole")
+        .isInstanceOf(Proving.class);
+    assertThat(decide(new Proving(accepted, CLOSED_AT, LATER)).next()).isInstanceOf(Granting.class);
+    Decision decision = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
+    world.ownership = ((WriteOwnership) decision.effects().getFirst()).next();
+    assertThat(world.ownership.notRecoveredAt(TARGET)).containsExactly("typo");
+    world.target = new Side(true, List.of(vm("vm", Power.UP, ""), nowhere("typo")));
+    assertThat(decide(new StartingVms(accepted, LATER)).next()).isEqualTo(new Completed(accepted));
+  }
 
-    @Test
-    void a_vm_that_the_grant_does_not_cover_is_named_at_the_end() {
-        AcceptedFailover accepted = accepted();
-        Decision granting = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
-        world.ownership = ((WriteOwnership) granting.effects().getFirst()).next();
-        List<Vm> running = List.of(vm("vm", Power.UP, ""));
-        world.target =
-                new Side(true, running, DesiredPower.RUNNING, false, List.of("new"), Set.of());
-        Completed completed = (Completed) decide(new StartingVms(accepted, LATER)).next();
-        assertThat(completed.accepted().notRecovered())
-                .extracting(NotRecovered::vm)
-                .containsExactly("new");
+  @Test
+  void a_vm_that_the_grant_does_not_cover_is_named_at_the_end() {
+    AcceptedFailover accepted = accepted();
+    Decision granting = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
+    world.ownership = ((WriteOwnership) granting.effects().getFirst()).next();
+    List<Vm> running = List.of(vm("vm", Power.UP, ""));
+    world.target = new Side(true, running, DesiredPower.RUNNING, false, List.of("new"), Set.of());
+    Completed completed = (Completed) decide(new StartingVms(accepted, LATER)).next();
+    assertThat(completed.accepted().notRecovered())
+        .extracting(NotRecovered::vm)
+        .containsExactly("new");
 
-        world.target =
-                new Side(true, List.of(), DesiredPower.RUNNING, false, List.of("new"), Set.of());
-        Failed failed = (Failed) decide(new StartingVms(accepted, LATER)).next();
-        assertThat(failed.why().message())
-                .contains("no VM was started", "new: ", "fail over to cluster2 again");
-    }
+    world.target = new Side(true, List.of(), DesiredPower.RUNNING, false, List.of("new"), Set.of());
+    Failed failed = (Failed) decide(new StartingVms(accepted, LATER)).next();
+    assertThat(failed.why().message())
+        .contains("no VM was started", "new: ", "fail over to cluster2 again");
+  }
 
-    @Test
-    void an_emergency_leaves_an_unproven_vm_behind_and_starts_the_others() {
-        world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
-        world.replication =
-                new Replication(
-                        List.of(
-                                world.replication.volumes().getFirst(),
-                                new GroupVolume("b", "disk-b", Optional.of("other"), 0, "")),
-                        world.replication.reports());
-        AcceptedFailover accepted = emergency();
-        Proving early = new Proving(accepted, CLOSED_AT, LATER);
-        assertThat(decide(early).next()).as("it may still be said").isEqualTo(early);
-        assertThat(BlockingReason.of(early, world.observe(), "prod"))
-                .contains("waiting: b: disk disk-b of VM b");
-        assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
-                .isInstanceOfSatisfying(
-                        Granting.class,
-                        g -> {
-                            assertThat(NotRecovered.names(g.accepted().notRecovered()))
-                                    .containsExactly("b");
-                            assertThat(g.by()).isEqualTo(Rule.R);
-                        });
-        assertThat(decide(new Granting(accepted, CLOSED_AT, Rule.R, PAST)).next())
-                .as("it was proven a moment ago")
-                .isInstanceOfSatisfying(
-                        Granting.class, g -> assertThat(g.accepted().notRecovered()).hasSize(1));
-        assertThat(decide(new Proving(accepted(), CLOSED_AT, PAST)).next())
-                .as("a planned move stays whole")
-                .isInstanceOf(RollingBack.class);
-    }
+  @Test
+  void an_emergency_leaves_an_unproven_vm_behind_and_starts_the_others() {
+    world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
+    world.replication =
+        new Replication(
+            List.of(
+                world.replication.volumes().getFirst(),
+                new GroupVolume("b", "disk-b", Optional.of("other"), 0, "")),
+            world.replication.reports());
+    AcceptedFailover accepted = emergency();
+    Proving early = new Proving(accepted, CLOSED_AT, LATER);
+    assertThat(decide(early).next()).as("it may still be said").isEqualTo(early);
+    assertThat(BlockingReason.of(early, world.observe(), "prod"))
+        .contains("waiting: b: disk disk-b of VM b");
+    assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
+        .isInstanceOfSatisfying(
+            Granting.class,
+            g -> {
+              assertThat(NotRecovered.names(g.accepted().notRecovered())).containsExactly("b");
+              assertThat(g.by()).isEqualTo(Rule.R);
+            });
+    assertThat(decide(new Granting(accepted, CLOSED_AT, Rule.R, PAST)).next())
+        .as("it was proven a moment ago")
+        .isInstanceOfSatisfying(
+            Granting.class, g -> assertThat(g.accepted().notRecovered()).hasSize(1));
+    assertThat(decide(new Proving(accepted(), CLOSED_AT, PAST)).next())
+        .as("a planned move stays whole")
+        .isInstanceOf(RollingBack.class);
+  }
 
-    @Test
-    void an_emergency_leaves_behind_a_vm_that_joined_without_its_pvc() {
-        Vm joined =
-                new Vm(
-                        "b",
-                        true,
-                        Power.DOWN,
-                        Optional.empty(),
-                        Optional.empty(),
-                        "",
-                        Optional.empty(),
-                        Observation.Remains.NONE,
-                        false,
-                        List.of("disk-b"));
-        world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
-        world.target = new Side(true, List.of(vm("vm", Power.DOWN, ""), joined));
-        GroupVolume first = world.replication.volumes().getFirst();
-        world.replication =
-                new Replication(
-                        List.of(first, new GroupVolume("b", "disk-b", first.resource(), 0, "")),
-                        world.replication.reports());
+  @Test
+  void an_emergency_leaves_behind_a_vm_that_joined_without_its_pvc() {
+    Vm joined =
+        new Vm(
+            "b",
+            true,
+            Power.DOWN,
+            Optional.empty(),
+            Optional.empty(),
+            "",
+            Optional.empty(),
+            Observation.Remains.NONE,
+            false,
+            List.of("disk-b"));
+    world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
+    world.target = new Side(true, List.of(vm("vm", Power.DOWN, ""), joined));
+    GroupVolume first = world.replication.volumes().getFirst();
+    world.replication =
+        new Replication(
+            List.of(first, new GroupVolume("b", "disk-b", first.resource(), 0, "")),
+            world.replication.reports());
 
-        Proving early = new Proving(emergency(), CLOSED_AT, LATER);
-        assertThat(decide(early).next()).as("a copy may be on its way").isEqualTo(early);
+    Proving early = new Proving(emergency(), CLOSED_AT, LATER);
+    assertThat(decide(early).next()).as("a copy may be on its way").isEqualTo(early);
 
-        Granting granting = (Granting) decide(new Proving(emergency(), CLOSED_AT, PAST)).next();
-        assertThat(NotRecovered.names(granting.accepted().notRecovered())).containsExactly("b");
-        assertThat(NotRecovered.describe(granting.accepted().notRecovered()))
-                .contains("is missing PVC disk-b");
-    }
+    Granting granting = (Granting) decide(new Proving(emergency(), CLOSED_AT, PAST)).next();
+    assertThat(NotRecovered.names(granting.accepted().notRecovered())).containsExactly("b");
+    assertThat(NotRecovered.describe(granting.accepted().notRecovered()))
+        .contains("is missing PVC disk-b");
+  }
 
-    @Test
-    void an_emergency_leaves_behind_what_does_not_stop() {
-        world.source =
-                new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("hung", Power.BETWEEN, "")));
-        StoppingVms over = new StoppingVms(emergency(), PAST);
-        assertThat(decide(over).next())
-                .isInstanceOfSatisfying(
-                        StoppingVms.class,
-                        s ->
-                                assertThat(NotRecovered.names(s.accepted().notRecovered()))
-                                        .containsExactly("hung"));
-        world.source = side(Power.BETWEEN);
-        assertThat(decide(over).next()).isInstanceOf(RollingBack.class);
-    }
+  @Test
+  void an_emergency_leaves_behind_what_does_not_stop() {
+    world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("hung", Power.BETWEEN, "")));
+    StoppingVms over = new StoppingVms(emergency(), PAST);
+    assertThat(decide(over).next())
+        .isInstanceOfSatisfying(
+            StoppingVms.class,
+            s ->
+                assertThat(NotRecovered.names(s.accepted().notRecovered()))
+                    .containsExactly("hung"));
+    world.source = side(Power.BETWEEN);
+    assertThat(decide(over).next()).isInstanceOf(RollingBack.class);
+  }
 
-    @Test
-    void an_unrecovered_vm_follows_with_its_own_proof_and_affects_no_other() {
-        AcceptedFailover accepted = accepted().recalling(Set.of("vm"));
-        Ownership left =
-                AT_SOURCE
-                        .close(
-                                SOURCE,
-                                TARGET,
-                                new Lock("earlier", "fo-1"),
-                                new Ownership.HistoryEntry(
-                                        "cluster1/production", "fo-1", "earlier"))
-                        .grant(TARGET, Set.of("vm"))
-                        .release();
-        world.ownership = left;
-        world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
-        world.target = new Side(true, List.of(vm("b", Power.UP, "")));
-        Ownership closed = written(decide(new Closing(accepted, LATER)));
-        assertThat(closed)
-                .isEqualTo(
-                        left.recall(accepted.lock(), accepted.historyEntry(), accepted.recalled()));
-        world.ownership = closed;
-        assertThat(decide(new Closing(accepted, LATER)).next())
-                .as("its mark is from before")
-                .isInstanceOf(Closing.class);
-        FencingToken claim = closed.fencingToken("prod", GROUP);
-        world.source =
-                new Side(
-                        true,
-                        List.of(
-                                new Vm(
-                                        "vm",
-                                        true,
-                                        Power.DOWN,
-                                        Optional.of(claim),
-                                        Optional.of(claim)),
-                                vm("b", Power.DOWN, "")));
-        assertThat(decide(new Closing(accepted, LATER)).next()).isInstanceOf(StoppingVms.class);
-        Granting granting = new Granting(accepted, CLOSED_AT, Rule.P, LATER);
-        Ownership granted = written(decide(granting));
-        assertThat(granted).isEqualTo(closed.recalled(Set.of("vm")));
-        world.ownership = granted;
-        assertThat(decide(granting).next()).isInstanceOf(StartingVms.class);
-        world.ownership = closed;
-        world.replication =
-                replication(with(sourceReport(), s -> role(s, Role.PRIMARY)), targetReport());
-        assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
-                .isInstanceOfSatisfying(
-                        Failed.class,
-                        f -> assertThat(f.why().message()).contains("still not recovered", "vm"));
-    }
-
-    private static AcceptedFailover emergency() {
-        return new AcceptedFailover(
-                accepted().uid(),
-                accepted().name(),
-                accepted().origin(),
-                accepted().originName(),
-                GROUP,
+  @Test
+  void an_unrecovered_vm_follows_with_its_own_proof_and_affects_no_other() {
+    AcceptedFailover accepted = accepted().recalling(Set.of("vm"));
+    Ownership left =
+        AT_SOURCE
+            .close(
                 SOURCE,
                 TARGET,
-                AcceptedFailover.Kind.EMERGENCY,
-                false,
-                NOW,
-                FailoverTimeouts.DEFAULT);
-    }
+                new Lock("earlier", "fo-1"),
+                new Ownership.HistoryEntry("cluster1/production", "fo-1", "earlier"))
+            .grant(TARGET, Set.of("vm"))
+            .release();
+    world.ownership = left;
+    world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
+    world.target = new Side(true, List.of(vm("b", Power.UP, "")));
+    Ownership closed = written(decide(new Closing(accepted, LATER)));
+    assertThat(closed)
+        .isEqualTo(left.recall(accepted.lock(), accepted.historyEntry(), accepted.recalled()));
+    world.ownership = closed;
+    assertThat(decide(new Closing(accepted, LATER)).next())
+        .as("its mark is from before")
+        .isInstanceOf(Closing.class);
+    FencingToken claim = closed.fencingToken("prod", GROUP);
+    world.source =
+        new Side(
+            true,
+            List.of(
+                new Vm("vm", true, Power.DOWN, Optional.of(claim), Optional.of(claim)),
+                vm("b", Power.DOWN, "")));
+    assertThat(decide(new Closing(accepted, LATER)).next()).isInstanceOf(StoppingVms.class);
+    Granting granting = new Granting(accepted, CLOSED_AT, Rule.P, LATER);
+    Ownership granted = written(decide(granting));
+    assertThat(granted).isEqualTo(closed.recalled(Set.of("vm")));
+    world.ownership = granted;
+    assertThat(decide(granting).next()).isInstanceOf(StartingVms.class);
+    world.ownership = closed;
+    world.replication =
+        replication(with(sourceReport(), s -> role(s, Role.PRIMARY)), targetReport());
+    assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
+        .isInstanceOfSatisfying(
+            Failed.class, f -> assertThat(f.why().message()).contains("still not recovered", "vm"));
+  }
 
-    private static Ownership written(Decision decision) {
-        return ((WriteOwnership) decision.effects().getFirst()).next();
-    }
+  private static AcceptedFailover emergency() {
+    return new AcceptedFailover(
+        accepted().uid(),
+        accepted().name(),
+        accepted().origin(),
+        accepted().originName(),
+        GROUP,
+        SOURCE,
+        TARGET,
+        AcceptedFailover.Kind.EMERGENCY,
+        false,
+        NOW,
+        FailoverTimeouts.DEFAULT);
+  }
+
+  private static Ownership written(Decision decision) {
+    return ((WriteOwnership) decision.effects().getFirst()).next();
+  }
 }

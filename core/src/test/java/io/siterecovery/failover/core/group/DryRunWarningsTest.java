@@ -45,91 +45,84 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A dry run reports every fault that would end a planned failover after Close. */
 class DryRunWarningsTest {
 
-    static Stream<Row> rows() {
-        return PlannedProofRows.all();
-    }
+  static Stream<Row> rows() {
+    return PlannedProofRows.all();
+  }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("rows")
-    void a_dry_run_finds_what_replication_verification_would(Row row) {
-        FailoverState end = dryRun(row.replication(), "planned", false);
-        assertThat(end instanceof DryRunPassed)
-                .as("%s", end)
-                .isEqualTo(row.fault() != Fault.LASTING);
-    }
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("rows")
+  void a_dry_run_finds_what_replication_verification_would(Row row) {
+    FailoverState end = dryRun(row.replication(), "planned", false);
+    assertThat(end instanceof DryRunPassed).as("%s", end).isEqualTo(row.fault() != Fault.LASTING);
+  }
 
-    /** The source answers, so an emergency stops its VMs like a planned failover. */
-    @ParameterizedTest(name = "{0}, force {1}")
-    @MethodSource("emergencies")
-    void so_does_that_of_an_emergency(Row row, boolean force) {
-        SourceInspection gone = new SourceInspection(List.of(), List.of(), List.of());
-        Evidence evidence =
-                EmergencyProof.evaluate(
-                        new Situation(
-                                row.replication(),
-                                SOURCE,
-                                TARGET,
-                                Optional.of(CLOSED_AT),
-                                true,
-                                Optional.of(gone),
-                                force,
-                                NOW));
-        FailoverState end = dryRun(row.replication(), "emergency", force);
-        boolean fails = !evidence.holds() && row.fault() == Fault.LASTING;
-        // A dry run waits for a late heartbeat.
-        boolean waits = row.fault() == Fault.TOO_EARLY && end instanceof Pending;
-        assertThat(end instanceof DryRunPassed || waits)
-                .as("%s, %s", end, evidence)
-                .isEqualTo(!fails);
-    }
+  /** The source answers, so an emergency stops its VMs like a planned failover. */
+  @ParameterizedTest(name = "{0}, force {1}")
+  @MethodSource("emergencies")
+  void so_does_that_of_an_emergency(Row row, boolean force) {
+    SourceInspection gone = new SourceInspection(List.of(), List.of(), List.of());
+    Evidence evidence =
+        EmergencyProof.evaluate(
+            new Situation(
+                row.replication(),
+                SOURCE,
+                TARGET,
+                Optional.of(CLOSED_AT),
+                true,
+                Optional.of(gone),
+                force,
+                NOW));
+    FailoverState end = dryRun(row.replication(), "emergency", force);
+    boolean fails = !evidence.holds() && row.fault() == Fault.LASTING;
+    // A dry run waits for a late heartbeat.
+    boolean waits = row.fault() == Fault.TOO_EARLY && end instanceof Pending;
+    assertThat(end instanceof DryRunPassed || waits).as("%s, %s", end, evidence).isEqualTo(!fails);
+  }
 
-    static Stream<Arguments> emergencies() {
-        return rows().flatMap(row -> Stream.of(false, true).map(f -> Arguments.of(row, f)));
-    }
+  static Stream<Arguments> emergencies() {
+    return rows().flatMap(row -> Stream.of(false, true).map(f -> Arguments.of(row, f)));
+  }
 
-    private static FailoverState dryRun(Replication replication, String type, boolean force) {
-        Health health =
-                new ReplicationHealth(
-                                replication, List.of(SOURCE, TARGET), Optional.of(SOURCE), NOW)
-                        .verdict();
-        ObservedGroup group =
-                new ObservedGroup(
-                        Optional.of(Ownership.unclaimed().takenBy("us").ownedBy(SOURCE)),
-                        Optional.empty(),
-                        health,
-                        List.of(),
-                        Map.of(SOURCE, side(Power.UP), TARGET, side(Power.DOWN)),
-                        replication,
-                        false,
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        StopObstacles.NOTHING);
-        Observed observed =
-                new Observed(
-                        NOW,
-                        true,
-                        new Subject.Known(GROUP, group),
-                        Optional.of(TARGET),
-                        Map.of(SOURCE, Optional.empty(), TARGET, Optional.empty()),
-                        Taints.NONE,
-                        FailoverTimeouts.DEFAULT);
-        return Preflight.evaluate(new Pending(NOW.plusSeconds(30)), request(type, force), observed);
-    }
+  private static FailoverState dryRun(Replication replication, String type, boolean force) {
+    Health health =
+        new ReplicationHealth(replication, List.of(SOURCE, TARGET), Optional.of(SOURCE), NOW)
+            .verdict();
+    ObservedGroup group =
+        new ObservedGroup(
+            Optional.of(Ownership.unclaimed().takenBy("us").ownedBy(SOURCE)),
+            Optional.empty(),
+            health,
+            List.of(),
+            Map.of(SOURCE, side(Power.UP), TARGET, side(Power.DOWN)),
+            replication,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            StopObstacles.NOTHING);
+    Observed observed =
+        new Observed(
+            NOW,
+            true,
+            new Subject.Known(GROUP, group),
+            Optional.of(TARGET),
+            Map.of(SOURCE, Optional.empty(), TARGET, Optional.empty()),
+            Taints.NONE,
+            FailoverTimeouts.DEFAULT);
+    return Preflight.evaluate(new Pending(NOW.plusSeconds(30)), request(type, force), observed);
+  }
 
-    private static FailoverRequest request(String type, boolean force) {
-        return new FailoverRequest(
-                accepted().uid(),
-                accepted().name(),
-                accepted().origin(),
-                accepted().originName(),
-                NOW,
-                new FailoverSpec(
-                        GROUP.name(), null, TARGET.name(), type, force, null, true, false));
-    }
+  private static FailoverRequest request(String type, boolean force) {
+    return new FailoverRequest(
+        accepted().uid(),
+        accepted().name(),
+        accepted().origin(),
+        accepted().originName(),
+        NOW,
+        new FailoverSpec(GROUP.name(), null, TARGET.name(), type, force, null, true, false));
+  }
 
-    private static Side side(Power power) {
-        return new Side(
-                true, List.of(new Vm("vm", true, power, Optional.empty(), Optional.empty())));
-    }
+  private static Side side(Power power) {
+    return new Side(true, List.of(new Vm("vm", true, power, Optional.empty(), Optional.empty())));
+  }
 }

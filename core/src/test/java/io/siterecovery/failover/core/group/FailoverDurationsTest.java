@@ -11,21 +11,21 @@ import org.junit.jupiter.api.Test;
 
 class FailoverDurationsTest {
 
-    @Test
-    void a_group_that_never_failed_over_has_no_estimate() {
-        assertThat(FailoverDurations.NONE.estimate()).isEmpty();
-    }
+  @Test
+  void a_group_that_never_failed_over_has_no_estimate() {
+    assertThat(FailoverDurations.NONE.estimate()).isEmpty();
+  }
 
-    @Test
-    void estimates_are_the_groups_own_past() {
-        List<Duration> took =
-                IntStream.rangeClosed(1, 20).mapToObj(s -> Duration.ofSeconds(10L * s)).toList();
-        assertThat(new FailoverDurations(took.reversed()).estimate().map(Estimate::described))
-                .contains("100 s, 95th percentile 4 min (based on 20 failovers)");
-        assertThat(
-                        new FailoverDurations(List.of(Duration.ofMillis(180)))
-                                .estimate()
-                                .map(Estimate::described))
-                .contains("1 s, 95th percentile 1 s (based on 1 failover)");
-    }
+  @Test
+  void estimates_are_the_groups_own_past() {
+    List<Duration> took =
+        IntStream.rangeClosed(1, 20).mapToObj(s -> Duration.ofSeconds(10L * s)).toList();
+    assertThat(new FailoverDurations(took.reversed()).estimate().map(Estimate::described))
+        .contains("100 s, 95th percentile 4 min (based on 20 failovers)");
+    assertThat(
+            new FailoverDurations(List.of(Duration.ofMillis(180)))
+                .estimate()
+                .map(Estimate::described))
+        .contains("1 s, 95th percentile 1 s (based on 1 failover)");
+  }
 }

@@ -75,391 +75,362 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class GroupScene {
 
-    static final ProtectionGroupStatus NO_STATUS =
-            new ProtectionGroupStatus(
-                    null, null, null, null, null, null, null, null, null, null, null, null, null);
-    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
-    static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
-    static final Ownership AT_TARGET = CLOSED.grant(TARGET);
+  static final ProtectionGroupStatus NO_STATUS =
+      new ProtectionGroupStatus(
+          null, null, null, null, null, null, null, null, null, null, null, null, null);
+  static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
+  static final Ownership CLOSED =
+      AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
+  static final Ownership AT_TARGET = CLOSED.grant(TARGET);
 
-    final World source = new World(SOURCE);
-    final World target = new World(TARGET);
-    Optional<Ownership> ownership = Optional.of(AT_SOURCE);
-    Optional<Operation> operation = Optional.empty();
-    String desired = "running";
-    @Nullable String shutdown;
-    @Nullable Boolean stopOnJoin;
-    String placementCount = "2";
-    String driver = "linstor.csi.linbit.com";
-    @Nullable String vmPower;
-    @Nullable TestSchedule schedule;
-    List<LastTest> tests = List.of();
-    Duration createdAgo = Duration.ZERO;
-    boolean paused;
-    Optional<ClusterId> writtenAt = Optional.of(SOURCE);
-    SyncResult definitions = SyncResult.NONE;
-    DrbdTaints taints = DrbdTaints.NONE;
-    DeploymentRestrictions standing = DeploymentRestrictions.NONE;
-    protected Replication replication = replication(sourceReport(), targetReport());
+  final World source = new World(SOURCE);
+  final World target = new World(TARGET);
+  Optional<Ownership> ownership = Optional.of(AT_SOURCE);
+  Optional<Operation> operation = Optional.empty();
+  String desired = "running";
+  @Nullable String shutdown;
+  @Nullable Boolean stopOnJoin;
+  String placementCount = "2";
+  String driver = "linstor.csi.linbit.com";
+  @Nullable String vmPower;
+  @Nullable TestSchedule schedule;
+  List<LastTest> tests = List.of();
+  Duration createdAgo = Duration.ZERO;
+  boolean paused;
+  Optional<ClusterId> writtenAt = Optional.of(SOURCE);
+  SyncResult definitions = SyncResult.NONE;
+  DrbdTaints taints = DrbdTaints.NONE;
+  DeploymentRestrictions standing = DeploymentRestrictions.NONE;
+  protected Replication replication = replication(sourceReport(), targetReport());
 
-    protected void settled() {
-        source.up().marked(AT_SOURCE);
-        target.marked(AT_SOURCE).fenced(AT_SOURCE).copied = true;
+  protected void settled() {
+    source.up().marked(AT_SOURCE);
+    target.marked(AT_SOURCE).fenced(AT_SOURCE).copied = true;
+  }
+
+  void writesAt(ClusterId site) {
+    replication =
+        replication(
+            Stream.of(sourceReport(), targetReport())
+                .map(
+                    r ->
+                        r.cluster().equals(site)
+                            ? Fixtures.with(r, s -> Fixtures.role(s, Role.PRIMARY))
+                            : r)
+                .toArray(Replication.NodeReport[]::new));
+  }
+
+  void moving(FailoverStep step) {
+    ownership = Optional.of(CLOSED);
+    operation = Optional.of(new Operation("uid-1", step));
+  }
+
+  static boolean on(GroupEffect effect, ClusterId cluster) {
+    return switch (effect) {
+      case PatchVm p -> p.cluster().equals(cluster);
+      case Fence f -> f.cluster().equals(cluster);
+      default -> false;
+    };
+  }
+
+  <T extends GroupEffect> T only(Class<T> type) {
+    List<GroupEffect> actions = actions();
+    assertThat(actions).singleElement().isInstanceOf(type);
+    return type.cast(actions.getFirst());
+  }
+
+  GroupDecision decision() {
+    return GroupPolicy.decide(observe());
+  }
+
+  List<GroupEffect> actions() {
+    return decision().actions();
+  }
+
+  List<WriteStatus> statuses() {
+    return decision().statuses();
+  }
+
+  static Condition condition(WriteStatus write, String type) {
+    return Objects.requireNonNull(write.status().conditions()).stream()
+        .filter(c -> c.type().equals(type))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  protected GroupObservation observe() {
+    ProtectionGroupSpec spec = spec(desired);
+    return new GroupObservation(
+        NOW,
+        "prod",
+        "us",
+        GROUP,
+        true,
+        Optional.of(new Definition(writtenAt, definition(), spec)),
+        ownership.map(o -> new ObservedOwnership("o", "1", o)),
+        operation,
+        List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),
+        replication,
+        taints,
+        definitions,
+        FailoverDurations.NONE,
+        standing,
+        tests);
+  }
+
+  private ObjectMeta definition() {
+    return new ObjectMeta("pg", "5", 1, NOW.minus(createdAgo), null, Map.of());
+  }
+
+  ProtectionGroupSpec spec(String desiredState) {
+    return new ProtectionGroupSpec(
+        List.of(
+            ProtectionGroupSpecMemberBuilder.builder().name("vm").stopOnJoin(stopOnJoin).build()),
+        desiredState,
+        null,
+        paused,
+        null,
+        null,
+        vmPower,
+        schedule,
+        shutdown);
+  }
+
+  private static ObjectMeta going() {
+    return new ObjectMeta("pvc", "5", 1, NOW, NOW, Map.of());
+  }
+
+  static ObjectMeta meta(String uid, Map<String, String> annotations) {
+    return new ObjectMeta(uid, "5", 1, NOW, null, annotations);
+  }
+
+  /** A site whose VM is defined, halted and not running, unless a test changes it. */
+  final class World {
+    final ClusterId cluster;
+    boolean known = true;
+    boolean complete = true;
+    boolean exists = true;
+    boolean diskElsewhere;
+    boolean mistyped;
+    Optional<String> takenBy = Optional.empty();
+    Optional<String> specFault = Optional.empty();
+    boolean copied;
+    boolean vmRuns;
+    boolean agentAnswers;
+    boolean instanceRuns;
+    String attachedTo = "n1";
+    boolean detached;
+    Set<String> heldVms = Set.of();
+    String copyDesires = "stopped";
+    String claimPhase = "Bound";
+    boolean claimGoes;
+    @Nullable Boolean sharedFiles;
+    @Nullable String stateOf;
+    String volumePhase = "Bound";
+    String placementCount = "";
+    @Nullable String printableStatus;
+    @Nullable String runStrategy;
+    @Nullable VirtualMachineDefinition vmDefinition;
+    String host = "n1";
+    List<LauncherPodFact> launchers = List.of();
+    String recordedStrategy = "";
+    String recordedPower = "";
+    Nodes nodes = Nodes.UNKNOWN;
+    final Map<String, String> groupAnnotations = new HashMap<>();
+    String switchedBack = "";
+    boolean startRequested;
+    List<VirtualMachineFact.RevisionPin> pins = List.of();
+    final Map<String, String> vmAnnotations = new HashMap<>();
+
+    /** The live migration that took the VM to another cluster. */
+    String migratedBy = "";
+
+    @Nullable String lockedBy;
+
+    /** The other members of the group. */
+    List<Member> others = List.of();
+
+    @Nullable List<String> addedClaims;
+    String instancePhase = "Running";
+    Instant instanceStarted = NOW;
+    @Nullable Instant instanceDeleted;
+    Optional<FencingToken> claim = Optional.empty();
+    Optional<FencingToken> fencedBy = Optional.empty();
+    Optional<Boolean> fenceHolds = Optional.of(true);
+    ProtectionGroupStatus status = NO_STATUS;
+
+    World(ClusterId cluster) {
+      this.cluster = cluster;
+      this.copied = cluster.equals(SOURCE);
     }
 
-    void writesAt(ClusterId site) {
-        replication =
-                replication(
-                        Stream.of(sourceReport(), targetReport())
-                                .map(
-                                        r ->
-                                                r.cluster().equals(site)
-                                                        ? Fixtures.with(
-                                                                r,
-                                                                s -> Fixtures.role(s, Role.PRIMARY))
-                                                        : r)
-                                .toArray(Replication.NodeReport[]::new));
+    World up() {
+      vmRuns = true;
+      instanceRuns = true;
+      return this;
     }
 
-    void moving(FailoverStep step) {
-        ownership = Optional.of(CLOSED);
-        operation = Optional.of(new Operation("uid-1", step));
+    /** The same site after a shutdown by the guest. */
+    World ended() {
+      up();
+      instancePhase = "Succeeded";
+      return this;
     }
 
-    static boolean on(GroupEffect effect, ClusterId cluster) {
-        return switch (effect) {
-            case PatchVm p -> p.cluster().equals(cluster);
-            case Fence f -> f.cluster().equals(cluster);
-            default -> false;
-        };
+    World down() {
+      vmRuns = false;
+      instanceRuns = false;
+      return this;
     }
 
-    <T extends GroupEffect> T only(Class<T> type) {
-        List<GroupEffect> actions = actions();
-        assertThat(actions).singleElement().isInstanceOf(type);
-        return type.cast(actions.getFirst());
+    World marked(Ownership by) {
+      claim = Optional.of(by.fencingToken("prod", GROUP));
+      return this;
     }
 
-    GroupDecision decision() {
-        return GroupPolicy.decide(observe());
+    World fenced(Ownership by) {
+      fencedBy = Optional.of(by.fencingToken("prod", GROUP));
+      return this;
     }
 
-    List<GroupEffect> actions() {
-        return decision().actions();
+    /** Applies the changes of a write to the VM's power state. */
+    void apply(PatchVm write) {
+      ObjectNode patch = JsonNodeFactory.instance.objectNode();
+      PowerSwitch.write(patch, write.observed(), write.power());
+      runStrategy = patch.at("/spec/runStrategy").asText(runStrategy);
+      JsonNode annotations = patch.at("/metadata/annotations");
+      recordedPower = annotations.path(ApiGroups.POWER).asText(recordedPower);
+      recordedStrategy = annotations.path(ApiGroups.RUN_STRATEGY).asText(recordedStrategy);
     }
 
-    List<WriteStatus> statuses() {
-        return decision().statuses();
+    Site site(ProtectionGroupSpec spec, boolean ours) {
+      Map<String, String> annotations = new HashMap<>(groupAnnotations);
+      if (ours) {
+        annotations.put(ApiGroups.COPY_OF, "pg");
+        annotations.put(ApiGroups.SEAL, cluster.name());
+        annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(spec));
+      }
+      Optional<Copy> copy =
+          copied
+              ? Optional.of(new Copy(meta(cluster.name(), annotations), spec, status))
+              : Optional.empty();
+      return new Site(
+          cluster,
+          known,
+          complete,
+          copy.filter(_ -> specFault.isEmpty()),
+          Stream.concat(
+                  (mistyped ? List.of(member(), nobody()) : List.of(member())).stream(),
+                  others.stream())
+              .toList(),
+          fencedBy.map(c -> new FenceFact(meta("cm", Map.of()), Map.of("vm", c.toString()))),
+          fenceHolds,
+          heldVms,
+          Set.of(),
+          Optional.empty(),
+          specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))),
+          nodes);
     }
 
-    static Condition condition(WriteStatus write, String type) {
-        return Objects.requireNonNull(write.status().conditions()).stream()
-                .filter(c -> c.type().equals(type))
-                .findFirst()
-                .orElseThrow();
+    /** A member whose name no VM has. */
+    private Member nobody() {
+      return new Member(
+          "vn", Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty());
     }
 
-    protected GroupObservation observe() {
-        ProtectionGroupSpec spec = spec(desired);
-        return new GroupObservation(
-                NOW,
-                "prod",
-                "us",
-                GROUP,
-                true,
-                Optional.of(new Definition(writtenAt, definition(), spec)),
-                ownership.map(o -> new ObservedOwnership("o", "1", o)),
-                operation,
-                List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),
-                replication,
-                taints,
-                definitions,
-                FailoverDurations.NONE,
-                standing,
-                tests);
+    private Member member() {
+      Map<String, String> annotations = new HashMap<>(vmAnnotations);
+      claim.ifPresent(c -> annotations.put(ApiGroups.CLAIM, c.toString()));
+      if (!recordedStrategy.isEmpty()) {
+        annotations.put(ApiGroups.RUN_STRATEGY, recordedStrategy);
+      }
+      if (!switchedBack.isEmpty()) {
+        annotations.put(ApiGroups.SWITCHED_BACK, switchedBack);
+      }
+      if (!migratedBy.isEmpty()) {
+        annotations.put(ApiGroups.MIGRATED_BY, migratedBy);
+      }
+      if (!recordedPower.isEmpty()) {
+        annotations.put(ApiGroups.POWER, recordedPower);
+      }
+      VirtualMachineFact vm =
+          new VirtualMachineFact(
+              meta("vm", annotations),
+              runStrategy == null ? vmRuns : null,
+              runStrategy,
+              List.of("vm-disk"),
+              List.of(),
+              printableStatus,
+              vmDefinition,
+              null,
+              lockedBy,
+              startRequested,
+              pins);
+      return new Member(
+          "vm",
+          exists ? Optional.of(vm) : Optional.empty(),
+          instanceRuns
+              ? Optional.of(
+                  new VirtualMachineInstanceFact(
+                      new ObjectMeta("vmi", "5", 1, instanceStarted, instanceDeleted, Map.of()),
+                      instancePhase,
+                      host,
+                      true,
+                      null,
+                      null,
+                      addedClaims,
+                      agentAnswers))
+              : Optional.empty(),
+          launchers,
+          exists ? List.of(disk()) : List.of(),
+          takenBy,
+          Optional.ofNullable(vmDefinition)
+              .filter(_ -> exists)
+              .map(needs -> Demand.of(GROUP.namespace(), "vm", needs, Map.of(), List.of())),
+          Set.of());
     }
 
-    private ObjectMeta definition() {
-        return new ObjectMeta("pg", "5", 1, NOW.minus(createdAgo), null, Map.of());
+    private Disk disk() {
+      return new Disk(
+          "vm-disk",
+          Optional.of(
+              new PersistentVolumeClaimFact(
+                  claimGoes ? going() : meta("pvc", Map.of()),
+                  "linstor",
+                  "pvc-1",
+                  claimPhase,
+                  null,
+                  stateOf,
+                  sharedFiles)),
+          Optional.of(
+              new PersistentVolumeFact(
+                  meta("pv", Map.of()),
+                  driver,
+                  "pvc-1",
+                  GROUP.namespace(),
+                  "vm-disk",
+                  volumePhase,
+                  null)),
+          Optional.of(
+              new StorageClassFact(
+                  meta("sc", Map.of()),
+                  "linstor.csi.linbit.com",
+                  Map.of(
+                      "linstor.csi.linbit.com/PlacementCount",
+                      placementCount.isEmpty() ? GroupScene.this.placementCount : placementCount,
+                      "replicasOnDifferent",
+                      "site"))),
+          instanceRuns && !detached
+              ? Map.of(
+                  "attachment",
+                  new VolumeAttachmentFact(
+                      attachedTo.equals("n1") ? meta("va", Map.of()) : going(),
+                      "pvc-1",
+                      attachedTo,
+                      true))
+              : Map.of(),
+          Optional.empty(),
+          diskElsewhere);
     }
-
-    ProtectionGroupSpec spec(String desiredState) {
-        return new ProtectionGroupSpec(
-                List.of(
-                        ProtectionGroupSpecMemberBuilder.builder()
-                                .name("vm")
-                                .stopOnJoin(stopOnJoin)
-                                .build()),
-                desiredState,
-                null,
-                paused,
-                null,
-                null,
-                vmPower,
-                schedule,
-                shutdown);
-    }
-
-    private static ObjectMeta going() {
-        return new ObjectMeta("pvc", "5", 1, NOW, NOW, Map.of());
-    }
-
-    static ObjectMeta meta(String uid, Map<String, String> annotations) {
-        return new ObjectMeta(uid, "5", 1, NOW, null, annotations);
-    }
-
-    /** A site whose VM is defined, halted and not running, unless a test changes it. */
-    final class World {
-        final ClusterId cluster;
-        boolean known = true;
-        boolean complete = true;
-        boolean exists = true;
-        boolean diskElsewhere;
-        boolean mistyped;
-        Optional<String> takenBy = Optional.empty();
-        Optional<String> specFault = Optional.empty();
-        boolean copied;
-        boolean vmRuns;
-        boolean agentAnswers;
-        boolean instanceRuns;
-        String attachedTo = "n1";
-        boolean detached;
-        Set<String> heldVms = Set.of();
-        String copyDesires = "stopped";
-        String claimPhase = "Bound";
-        boolean claimGoes;
-        @Nullable Boolean sharedFiles;
-        @Nullable String stateOf;
-        String volumePhase = "Bound";
-        String placementCount = "";
-        @Nullable String printableStatus;
-        @Nullable String runStrategy;
-        @Nullable VirtualMachineDefinition vmDefinition;
-        String host = "n1";
-        List<LauncherPodFact> launchers = List.of();
-        String recordedStrategy = "";
-        String recordedPower = "";
-        Nodes nodes = Nodes.UNKNOWN;
-        final Map<String, String> groupAnnotations = new HashMap<>();
-        String switchedBack = "";
-        boolean startRequested;
-        List<VirtualMachineFact.RevisionPin> pins = List.of();
-        final Map<String, String> vmAnnotations = new HashMap<>();
-
-        /** The live migration that took the VM to another cluster. */
-        String migratedBy = "";
-
-        @Nullable String lockedBy;
-
-        /** The other members of the group. */
-        List<Member> others = List.of();
-
-        @Nullable List<String> addedClaims;
-        String instancePhase = "Running";
-        Instant instanceStarted = NOW;
-        @Nullable Instant instanceDeleted;
-        Optional<FencingToken> claim = Optional.empty();
-        Optional<FencingToken> fencedBy = Optional.empty();
-        Optional<Boolean> fenceHolds = Optional.of(true);
-        ProtectionGroupStatus status = NO_STATUS;
-
-        World(ClusterId cluster) {
-            this.cluster = cluster;
-            this.copied = cluster.equals(SOURCE);
-        }
-
-        World up() {
-            vmRuns = true;
-            instanceRuns = true;
-            return this;
-        }
-
-        /** The same site after a shutdown by the guest. */
-        World ended() {
-            up();
-            instancePhase = "Succeeded";
-            return this;
-        }
-
-        World down() {
-            vmRuns = false;
-            instanceRuns = false;
-            return this;
-        }
-
-        World marked(Ownership by) {
-            claim = Optional.of(by.fencingToken("prod", GROUP));
-            return this;
-        }
-
-        World fenced(Ownership by) {
-            fencedBy = Optional.of(by.fencingToken("prod", GROUP));
-            return this;
-        }
-
-        /** Applies the changes of a write to the VM's power state. */
-        void apply(PatchVm write) {
-            ObjectNode patch = JsonNodeFactory.instance.objectNode();
-            PowerSwitch.write(patch, write.observed(), write.power());
-            runStrategy = patch.at("/spec/runStrategy").asText(runStrategy);
-            JsonNode annotations = patch.at("/metadata/annotations");
-            recordedPower = annotations.path(ApiGroups.POWER).asText(recordedPower);
-            recordedStrategy = annotations.path(ApiGroups.RUN_STRATEGY).asText(recordedStrategy);
-        }
-
-        Site site(ProtectionGroupSpec spec, boolean ours) {
-            Map<String, String> annotations = new HashMap<>(groupAnnotations);
-            if (ours) {
-                annotations.put(ApiGroups.COPY_OF, "pg");
-                annotations.put(ApiGroups.SEAL, cluster.name());
-                annotations.put(ApiGroups.COPIED_SPEC, SpecReconciliation.digest(spec));
-            }
-            Optional<Copy> copy =
-                    copied
-                            ? Optional.of(new Copy(meta(cluster.name(), annotations), spec, status))
-                            : Optional.empty();
-            return new Site(
-                    cluster,
-                    known,
-                    complete,
-                    copy.filter(_ -> specFault.isEmpty()),
-                    Stream.concat(
-                                    (mistyped ? List.of(member(), nobody()) : List.of(member()))
-                                            .stream(),
-                                    others.stream())
-                            .toList(),
-                    fencedBy.map(
-                            c -> new FenceFact(meta("cm", Map.of()), Map.of("vm", c.toString()))),
-                    fenceHolds,
-                    heldVms,
-                    Set.of(),
-                    Optional.empty(),
-                    specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))),
-                    nodes);
-        }
-
-        /** A member whose name no VM has. */
-        private Member nobody() {
-            return new Member(
-                    "vn",
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of(),
-                    List.of(),
-                    Optional.empty());
-        }
-
-        private Member member() {
-            Map<String, String> annotations = new HashMap<>(vmAnnotations);
-            claim.ifPresent(c -> annotations.put(ApiGroups.CLAIM, c.toString()));
-            if (!recordedStrategy.isEmpty()) {
-                annotations.put(ApiGroups.RUN_STRATEGY, recordedStrategy);
-            }
-            if (!switchedBack.isEmpty()) {
-                annotations.put(ApiGroups.SWITCHED_BACK, switchedBack);
-            }
-            if (!migratedBy.isEmpty()) {
-                annotations.put(ApiGroups.MIGRATED_BY, migratedBy);
-            }
-            if (!recordedPower.isEmpty()) {
-                annotations.put(ApiGroups.POWER, recordedPower);
-            }
-            VirtualMachineFact vm =
-                    new VirtualMachineFact(
-                            meta("vm", annotations),
-                            runStrategy == null ? vmRuns : null,
-                            runStrategy,
-                            List.of("vm-disk"),
-                            List.of(),
-                            printableStatus,
-                            vmDefinition,
-                            null,
-                            lockedBy,
-                            startRequested,
-                            pins);
-            return new Member(
-                    "vm",
-                    exists ? Optional.of(vm) : Optional.empty(),
-                    instanceRuns
-                            ? Optional.of(
-                                    new VirtualMachineInstanceFact(
-                                            new ObjectMeta(
-                                                    "vmi",
-                                                    "5",
-                                                    1,
-                                                    instanceStarted,
-                                                    instanceDeleted,
-                                                    Map.of()),
-                                            instancePhase,
-                                            host,
-                                            true,
-                                            null,
-                                            null,
-                                            addedClaims,
-                                            agentAnswers))
-                            : Optional.empty(),
-                    launchers,
-                    exists ? List.of(disk()) : List.of(),
-                    takenBy,
-                    Optional.ofNullable(vmDefinition)
-                            .filter(_ -> exists)
-                            .map(
-                                    needs ->
-                                            Demand.of(
-                                                    GROUP.namespace(),
-                                                    "vm",
-                                                    needs,
-                                                    Map.of(),
-                                                    List.of())),
-                    Set.of());
-        }
-
-        private Disk disk() {
-            return new Disk(
-                    "vm-disk",
-                    Optional.of(
-                            new PersistentVolumeClaimFact(
-                                    claimGoes ? going() : meta("pvc", Map.of()),
-                                    "linstor",
-                                    "pvc-1",
-                                    claimPhase,
-                                    null,
-                                    stateOf,
-                                    sharedFiles)),
-                    Optional.of(
-                            new PersistentVolumeFact(
-                                    meta("pv", Map.of()),
-                                    driver,
-                                    "pvc-1",
-                                    GROUP.namespace(),
-                                    "vm-disk",
-                                    volumePhase,
-                                    null)),
-                    Optional.of(
-                            new StorageClassFact(
-                                    meta("sc", Map.of()),
-                                    "linstor.csi.linbit.com",
-                                    Map.of(
-                                            "linstor.csi.linbit.com/PlacementCount",
-                                            placementCount.isEmpty()
-                                                    ? GroupScene.this.placementCount
-                                                    : placementCount,
-                                            "replicasOnDifferent",
-                                            "site"))),
-                    instanceRuns && !detached
-                            ? Map.of(
-                                    "attachment",
-                                    new VolumeAttachmentFact(
-                                            attachedTo.equals("n1")
-                                                    ? meta("va", Map.of())
-                                                    : going(),
-                                            "pvc-1",
-                                            attachedTo,
-                                            true))
-                            : Map.of(),
-                    Optional.empty(),
-                    diskElsewhere);
-        }
-    }
+  }
 }

@@ -18,42 +18,42 @@ import org.junit.jupiter.api.Test;
 /** The link has returned after an emergency failover, before the VM was started at the target. */
 class RemoteWritersTest extends GroupScene {
 
-    private final SampleReplica own = new SampleReplica(TARGET, "n2", "n1");
+  private final SampleReplica own = new SampleReplica(TARGET, "n2", "n1");
 
-    @BeforeEach
-    void the_target_is_active() {
-        ownership = Optional.of(AT_TARGET);
-        source.marked(AT_TARGET).fenced(AT_TARGET);
-        target.marked(AT_TARGET).copied = true;
-        own.to("n1").role = Role.PRIMARY;
-    }
+  @BeforeEach
+  void the_target_is_active() {
+    ownership = Optional.of(AT_TARGET);
+    source.marked(AT_TARGET).fenced(AT_TARGET);
+    target.marked(AT_TARGET).copied = true;
+    own.to("n1").role = Role.PRIMARY;
+  }
 
-    @Test
-    void the_vm_waits_while_its_old_guest_can_write() {
-        assertThat(starts()).isFalse();
-        assertThat(PowerPolicy.waiting(observe(), observe().site(TARGET).orElseThrow()).turns())
-                .containsEntry("vm", Set.of("the guest on n1 to stop"));
-    }
+  @Test
+  void the_vm_waits_while_its_old_guest_can_write() {
+    assertThat(starts()).isFalse();
+    assertThat(PowerPolicy.waiting(observe(), observe().site(TARGET).orElseThrow()).turns())
+        .containsEntry("vm", Set.of("the guest on n1 to stop"));
+  }
 
-    @Test
-    void it_starts_once_that_guest_has_closed_the_disk() {
-        own.to("n1").role = Role.SECONDARY;
-        assertThat(starts()).isTrue();
-    }
+  @Test
+  void it_starts_once_that_guest_has_closed_the_disk() {
+    own.to("n1").role = Role.SECONDARY;
+    assertThat(starts()).isTrue();
+  }
 
-    @Test
-    void it_starts_if_that_guest_is_cut_off_again() {
-        own.to("n1").down(CONNECTING);
-        assertThat(starts()).isTrue();
-    }
+  @Test
+  void it_starts_if_that_guest_is_cut_off_again() {
+    own.to("n1").down(CONNECTING);
+    assertThat(starts()).isTrue();
+  }
 
-    private boolean starts() {
-        replication = replication(own.report());
-        return actions().stream()
-                .anyMatch(
-                        effect ->
-                                on(effect, TARGET)
-                                        && effect instanceof PatchVm patch
-                                        && patch.power() == Power.START);
-    }
+  private boolean starts() {
+    replication = replication(own.report());
+    return actions().stream()
+        .anyMatch(
+            effect ->
+                on(effect, TARGET)
+                    && effect instanceof PatchVm patch
+                    && patch.power() == Power.START);
+  }
 }

@@ -11,77 +11,75 @@ import org.junit.jupiter.api.Test;
 
 class RoomTest extends RunScene {
 
-    /** A VM that may be suspended fills node a, and the database needs all of that node. */
-    private static Room room(long freeOnB) {
-        Map<String, Long> large = Map.of("memory", 4 * Sites.GIB);
-        return new Room(
-                Sites.nodes(Map.of("a", Sites.node(4), "b", Sites.node(freeOnB))),
-                new Usage(
-                        Map.of("a", large),
-                        Map.of("ci/large", new Usage.Pod("a", large)),
-                        List.of("ci/large"),
-                        Map.of(),
-                        List.of()),
-                List.of(List.of(Sites.vm("db-1", 4)), List.of(Sites.vm("web-1", 2))));
-    }
+  /** A VM that may be suspended fills node a, and the database needs all of that node. */
+  private static Room room(long freeOnB) {
+    Map<String, Long> large = Map.of("memory", 4 * Sites.GIB);
+    return new Room(
+        Sites.nodes(Map.of("a", Sites.node(4), "b", Sites.node(freeOnB))),
+        new Usage(
+            Map.of("a", large),
+            Map.of("ci/large", new Usage.Pod("a", large)),
+            List.of("ci/large"),
+            Map.of(),
+            List.of()),
+        List.of(List.of(Sites.vm("db-1", 4)), List.of(Sites.vm("web-1", 2))));
+  }
 
-    @Test
-    void an_obstacle_that_appears_after_the_first_check_ends_the_run_before_anything_stops() {
-        room = Optional.of(room(2));
-        done.put(
-                new RunEffect.CheckTarget(WEST),
-                new Room(Sites.nodes(Map.of("a", Sites.cordoned())), Usage.UNREAD, room(2).stages())
-                        .problems());
-        startPlanned();
+  @Test
+  void an_obstacle_that_appears_after_the_first_check_ends_the_run_before_anything_stops() {
+    room = Optional.of(room(2));
+    done.put(
+        new RunEffect.CheckTarget(WEST),
+        new Room(Sites.nodes(Map.of("a", Sites.cordoned())), Usage.UNREAD, room(2).stages())
+            .problems());
+    startPlanned();
 
-        assertThat(progress()).isEqualTo("Failed RolledBack: Skipped Skipped");
-        assertThat(run.status().message())
-                .contains(
-                        "cannot start on west: shop/db-1, shop/web-1: node a is cordoned. Uncordon");
-        assertThat(done).doesNotContainKey(new RunEffect.SuspendVms(WEST, List.of("ci/large")));
-    }
+    assertThat(progress()).isEqualTo("Failed RolledBack: Skipped Skipped");
+    assertThat(run.status().message())
+        .contains("cannot start on west: shop/db-1, shop/web-1: node a is cordoned. Uncordon");
+    assertThat(done).doesNotContainKey(new RunEffect.SuspendVms(WEST, List.of("ci/large")));
+  }
 
-    @Test
-    void a_shortfall_refuses_a_planned_run_which_then_suspends_nothing() {
-        room = Optional.of(room(0));
+  @Test
+  void a_shortfall_refuses_a_planned_run_which_then_suspends_nothing() {
+    room = Optional.of(room(0));
 
-        startPlanned();
+    startPlanned();
 
-        assertThat(progress()).startsWith("Failed Refused");
-        assertThat(run.status().message())
-                .contains(
-                        "cannot start on west: shop/web-1: no node has room for 2048 MiB of memory");
-        assertThat(run.suspended()).isEmpty();
-        assertThat(done).isEmpty();
-    }
+    assertThat(progress()).startsWith("Failed Refused");
+    assertThat(run.status().message())
+        .contains("cannot start on west: shop/web-1: no node has room for 2048 MiB of memory");
+    assertThat(run.suspended()).isEmpty();
+    assertThat(done).isEmpty();
+  }
 
-    @Test
-    void an_emergency_waits_neither_for_the_check_nor_for_room() {
-        room = Optional.empty();
-        start("'type':'emergency'");
-        assertThat(progress()).isEqualTo("Recovering: Running Pending");
+  @Test
+  void an_emergency_waits_neither_for_the_check_nor_for_room() {
+    room = Optional.empty();
+    start("'type':'emergency'");
+    assertThat(progress()).isEqualTo("Recovering: Running Pending");
 
-        room = Optional.of(room(0));
-        reconcile();
+    room = Optional.of(room(0));
+    reconcile();
 
-        assertThat(done).containsOnlyKeys(new RunEffect.SuspendVms(WEST, List.of("ci/large")));
-        assertThat(run.status().warnings())
-                .singleElement()
-                .asString()
-                .contains("shop/web-1: no node has room");
-    }
+    assertThat(done).containsOnlyKeys(new RunEffect.SuspendVms(WEST, List.of("ci/large")));
+    assertThat(run.status().warnings())
+        .singleElement()
+        .asString()
+        .contains("shop/web-1: no node has room");
+  }
 
-    @Test
-    void a_vm_that_cannot_be_suspended_ends_the_run_before_anything_stops() {
-        room = Optional.of(room(2));
-        done.put(
-                new RunEffect.SuspendVms(WEST, List.of("ci/large")),
-                List.of("VM ci/large may no longer be suspended"));
+  @Test
+  void a_vm_that_cannot_be_suspended_ends_the_run_before_anything_stops() {
+    room = Optional.of(room(2));
+    done.put(
+        new RunEffect.SuspendVms(WEST, List.of("ci/large")),
+        List.of("VM ci/large may no longer be suspended"));
 
-        startPlanned();
+    startPlanned();
 
-        assertThat(progress()).isEqualTo("Failed RolledBack: Skipped Skipped");
-        assertThat(done).containsKey(new RunEffect.ResumeVms(WEST, List.of("ci/large")));
-        assertThat(run.status().releasedAt()).isEqualTo(NOW);
-    }
+    assertThat(progress()).isEqualTo("Failed RolledBack: Skipped Skipped");
+    assertThat(done).containsKey(new RunEffect.ResumeVms(WEST, List.of("ci/large")));
+    assertThat(run.status().releasedAt()).isEqualTo(NOW);
+  }
 }

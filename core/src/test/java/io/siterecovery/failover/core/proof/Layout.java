@@ -35,142 +35,138 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Layout {
 
-    public static final Instant NOTICED_AT = NOW.minusSeconds(90);
+  public static final Instant NOTICED_AT = NOW.minusSeconds(90);
 
-    public String quorum = "majority";
-    public @Nullable String protocol = "C";
-    public String primary = "a1";
+  public String quorum = "majority";
+  public @Nullable String protocol = "C";
+  public String primary = "a1";
 
-    /** Nodes that have noticed that the sites are disconnected. */
-    public final Set<String> cut = new HashSet<>();
+  /** Nodes that have noticed that the sites are disconnected. */
+  public final Set<String> cut = new HashSet<>();
 
-    public final Set<String> withoutQuorum = new HashSet<>();
-    public final Map<String, DiskState> disks = new HashMap<>();
-    public final Map<String, Heartbeat> heartbeats = new HashMap<>();
-    public @Nullable Long outOfSync = 4096L;
-    public @Nullable Long inFlight = 512L;
-    public @Nullable Instant lastInSync = NOTICED_AT;
-    public Instant observedAt = NOW.minusSeconds(80);
+  public final Set<String> withoutQuorum = new HashSet<>();
+  public final Map<String, DiskState> disks = new HashMap<>();
+  public final Map<String, Heartbeat> heartbeats = new HashMap<>();
+  public @Nullable Long outOfSync = 4096L;
+  public @Nullable Long inFlight = 512L;
+  public @Nullable Instant lastInSync = NOTICED_AT;
+  public Instant observedAt = NOW.minusSeconds(80);
 
-    public Duration clockAhead = Duration.ZERO;
+  public Duration clockAhead = Duration.ZERO;
 
-    private final List<String> nodes;
+  private final List<String> nodes;
 
-    public Layout(String nodes) {
-        this.nodes = List.of(nodes.split(" "));
+  public Layout(String nodes) {
+    this.nodes = List.of(nodes.split(" "));
+  }
+
+  public Layout cut() {
+    nodes.forEach(node -> cut.add(name(node)));
+    return this;
+  }
+
+  /** The source loses power. Only the target notices. */
+  public Layout powerOff(Instant at) {
+    for (String node : nodes) {
+      if (node.startsWith("a")) {
+        heartbeats.put(name(node), new Heartbeat.Received("run-1", at, true));
+      } else {
+        cut.add(name(node));
+      }
     }
+    return this;
+  }
 
-    public Layout cut() {
-        nodes.forEach(node -> cut.add(name(node)));
-        return this;
-    }
+  public Replication replication() {
+    return Fixtures.replication(
+        nodes.stream()
+            .filter(node -> node.startsWith("a") || node.startsWith("b"))
+            .map(this::report)
+            .toArray(NodeReport[]::new));
+  }
 
-    /** The source loses power. Only the target notices. */
-    public Layout powerOff(Instant at) {
-        for (String node : nodes) {
-            if (node.startsWith("a")) {
-                heartbeats.put(name(node), new Heartbeat.Received("run-1", at, true));
-            } else {
-                cut.add(name(node));
-            }
-        }
-        return this;
-    }
+  private NodeReport report(String node) {
+    String name = name(node);
+    boolean quorate = !withoutQuorum.contains(name);
+    List<Peer> peers = nodes.stream().filter(n -> !n.equals(node)).map(n -> peer(node, n)).toList();
+    DrbdResourceState state =
+        new DrbdResourceState(
+            name,
+            RESOURCE,
+            "run-1",
+            7,
+            observedAt.plus(clockAhead),
+            role(node),
+            List.of("no"),
+            false,
+            quorate
+                && !name.equals(primary)
+                && peers.stream().noneMatch(p -> p.role().is(Role.PRIMARY)),
+            1,
+            List.of(
+                new Volume(
+                    0,
+                    disk(node),
+                    quorate,
+                    name.equals(primary),
+                    1L << 30,
+                    0L,
+                    node.contains(":"))),
+            peers,
+            new Options(quorum, "suspend-io"),
+            quorum.equals("off") ? null : false);
+    Heartbeat heartbeat = heartbeats.getOrDefault(name, new Heartbeat.Received("run-1", NOW, true));
+    return new NodeReport(
+        node.startsWith("a") ? SOURCE : TARGET,
+        "site",
+        name,
+        state,
+        heartbeat,
+        0,
+        observedAt,
+        AgentActions.MANUAL);
+  }
 
-    public Replication replication() {
-        return Fixtures.replication(
-                nodes.stream()
-                        .filter(node -> node.startsWith("a") || node.startsWith("b"))
-                        .map(this::report)
-                        .toArray(NodeReport[]::new));
-    }
-
-    private NodeReport report(String node) {
-        String name = name(node);
-        boolean quorate = !withoutQuorum.contains(name);
-        List<Peer> peers =
-                nodes.stream().filter(n -> !n.equals(node)).map(n -> peer(node, n)).toList();
-        DrbdResourceState state =
-                new DrbdResourceState(
-                        name,
-                        RESOURCE,
-                        "run-1",
-                        7,
-                        observedAt.plus(clockAhead),
-                        role(node),
-                        List.of("no"),
-                        false,
-                        quorate
-                                && !name.equals(primary)
-                                && peers.stream().noneMatch(p -> p.role().is(Role.PRIMARY)),
-                        1,
-                        List.of(
-                                new Volume(
-                                        0,
-                                        disk(node),
-                                        quorate,
-                                        name.equals(primary),
-                                        1L << 30,
-                                        0L,
-                                        node.contains(":"))),
-                        peers,
-                        new Options(quorum, "suspend-io"),
-                        quorum.equals("off") ? null : false);
-        Heartbeat heartbeat =
-                heartbeats.getOrDefault(name, new Heartbeat.Received("run-1", NOW, true));
-        return new NodeReport(
-                node.startsWith("a") ? SOURCE : TARGET,
-                "site",
-                name,
-                state,
-                heartbeat,
+  private Peer peer(String from, String node) {
+    boolean across = !node.startsWith("t") && from.charAt(0) != node.charAt(0);
+    boolean up = !node.startsWith("x") && !(across && cut.contains(name(from)));
+    boolean complete = disk(node).is(DiskState.UP_TO_DATE);
+    boolean inSync = up && complete && disk(from).is(DiskState.UP_TO_DATE);
+    return new Peer(
+        name(node),
+        nodes.indexOf(node),
+        Word.of(up ? ConnectionState.CONNECTED : ConnectionState.CONNECTING),
+        up ? role(node) : Word.of(Role.UNKNOWN),
+        up ? Long.valueOf(0) : inFlight,
+        List.of(
+            new PeerVolume(
                 0,
-                observedAt,
-                AgentActions.MANUAL);
-    }
+                Word.of(up ? ReplicationState.ESTABLISHED : ReplicationState.OFF),
+                up ? disk(node) : Word.of(DiskState.DUNKNOWN),
+                List.of("no"),
+                null,
+                inSync || node.contains(":") ? Long.valueOf(0) : outOfSync,
+                0L,
+                0L,
+                node.contains(":"),
+                null)),
+        protocol,
+        false,
+        inSync,
+        inSync || lastInSync == null ? null : lastInSync.plus(clockAhead),
+        node.endsWith(":client") ? false : null);
+  }
 
-    private Peer peer(String from, String node) {
-        boolean across = !node.startsWith("t") && from.charAt(0) != node.charAt(0);
-        boolean up = !node.startsWith("x") && !(across && cut.contains(name(from)));
-        boolean complete = disk(node).is(DiskState.UP_TO_DATE);
-        boolean inSync = up && complete && disk(from).is(DiskState.UP_TO_DATE);
-        return new Peer(
-                name(node),
-                nodes.indexOf(node),
-                Word.of(up ? ConnectionState.CONNECTED : ConnectionState.CONNECTING),
-                up ? role(node) : Word.of(Role.UNKNOWN),
-                up ? Long.valueOf(0) : inFlight,
-                List.of(
-                        new PeerVolume(
-                                0,
-                                Word.of(up ? ReplicationState.ESTABLISHED : ReplicationState.OFF),
-                                up ? disk(node) : Word.of(DiskState.DUNKNOWN),
-                                List.of("no"),
-                                null,
-                                inSync || node.contains(":") ? Long.valueOf(0) : outOfSync,
-                                0L,
-                                0L,
-                                node.contains(":"),
-                                null)),
-                protocol,
-                false,
-                inSync,
-                inSync || lastInSync == null ? null : lastInSync.plus(clockAhead),
-                node.endsWith(":client") ? false : null);
-    }
+  private Word<DiskState> disk(String node) {
+    return Word.of(
+        node.contains(":") ? DiskState.DISKLESS : disks.getOrDefault(node, DiskState.UP_TO_DATE));
+  }
 
-    private Word<DiskState> disk(String node) {
-        return Word.of(
-                node.contains(":")
-                        ? DiskState.DISKLESS
-                        : disks.getOrDefault(node, DiskState.UP_TO_DATE));
-    }
+  private Word<Role> role(String node) {
+    return Word.of(name(node).equals(primary) ? Role.PRIMARY : Role.SECONDARY);
+  }
 
-    private Word<Role> role(String node) {
-        return Word.of(name(node).equals(primary) ? Role.PRIMARY : Role.SECONDARY);
-    }
-
-    private static String name(String node) {
-        return node.substring(0, 2);
-    }
+  private static String name(String node) {
+    return node.substring(0, 2);
+  }
 }

@@ -5,13 +5,13 @@ import io.siterecovery.events.drbd.DiskState;
 /** The replicas of a disk whose source is lost, for tests of other packages. */
 public final class LostSource extends EmergencyScene {
 
-    public static Replication withTarget(boolean quorum, DiskState disk) {
-        LostSource scene = new LostSource();
-        scene.target.quorum = quorum;
-        scene.target.mayPromote = quorum;
-        scene.target.disk = disk;
-        return scene.both();
-    }
+  public static Replication withTarget(boolean quorum, DiskState disk) {
+    LostSource scene = new LostSource();
+    scene.target.quorum = quorum;
+    scene.target.mayPromote = quorum;
+    scene.target.disk = disk;
+    return scene.both();
+  }
 
-    private LostSource() {}
+  private LostSource() {}
 }

@@ -23,50 +23,47 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class PlannedProofTest {
 
-    private static final Optional<SourceInspection> ALL_GONE =
-            Optional.of(new SourceInspection(List.of(), List.of(), List.of()));
+  private static final Optional<SourceInspection> ALL_GONE =
+      Optional.of(new SourceInspection(List.of(), List.of(), List.of()));
 
-    static Stream<Row> rows() {
-        return PlannedProofRows.all();
-    }
+  static Stream<Row> rows() {
+    return PlannedProofRows.all();
+  }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("rows")
-    void only_a_quiet_source_and_a_complete_target_are_proof(Row row) {
-        List<ProofGap> missing = missing(row.replication(), ALL_GONE);
-        assertThat(missing.isEmpty()).as("%s", missing).isEqualTo(row.fault() == Fault.NONE);
-    }
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("rows")
+  void only_a_quiet_source_and_a_complete_target_are_proof(Row row) {
+    List<ProofGap> missing = missing(row.replication(), ALL_GONE);
+    assertThat(missing.isEmpty()).as("%s", missing).isEqualTo(row.fault() == Fault.NONE);
+  }
 
-    @Test
-    void a_disk_without_a_resource_is_missing_by_name() {
-        Replication r =
-                new Replication(
-                        List.of(new GroupVolume("vm", "data", Optional.empty(), 0, "no PV")),
-                        List.of());
-        assertThat(missing(r, ALL_GONE))
-                .containsExactly(
-                        new ProofGap(
-                                Set.of("vm"),
-                                new ReplicaIssue.UnresolvedDisk("disk data of VM vm", "no PV"),
-                                false));
-    }
+  @Test
+  void a_disk_without_a_resource_is_missing_by_name() {
+    Replication r =
+        new Replication(
+            List.of(new GroupVolume("vm", "data", Optional.empty(), 0, "no PV")), List.of());
+    assertThat(missing(r, ALL_GONE))
+        .containsExactly(
+            new ProofGap(
+                Set.of("vm"),
+                new ReplicaIssue.UnresolvedDisk("disk data of VM vm", "no PV"),
+                false));
+  }
 
-    @Test
-    void the_source_has_to_be_asked_directly_and_to_have_nothing_left() {
-        Replication r = replication(sourceReport(), targetReport());
-        assertThat(missing(r, Optional.empty())).hasSize(1);
-        assertThat(
-                        missing(
-                                r,
-                                Optional.of(
-                                        new SourceInspection(
-                                                List.of("vm"),
-                                                List.of("virt-launcher-vm"),
-                                                List.of("csi-1")))))
-                .hasSize(3);
-    }
+  @Test
+  void the_source_has_to_be_asked_directly_and_to_have_nothing_left() {
+    Replication r = replication(sourceReport(), targetReport());
+    assertThat(missing(r, Optional.empty())).hasSize(1);
+    assertThat(
+            missing(
+                r,
+                Optional.of(
+                    new SourceInspection(
+                        List.of("vm"), List.of("virt-launcher-vm"), List.of("csi-1")))))
+        .hasSize(3);
+  }
 
-    private static List<ProofGap> missing(Replication r, Optional<SourceInspection> inspection) {
-        return PlannedProof.gaps(r, SOURCE, TARGET, CLOSED_AT, inspection, NOW);
-    }
+  private static List<ProofGap> missing(Replication r, Optional<SourceInspection> inspection) {
+    return PlannedProof.gaps(r, SOURCE, TARGET, CLOSED_AT, inspection, NOW);
+  }
 }

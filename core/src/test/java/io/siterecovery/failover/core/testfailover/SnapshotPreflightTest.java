@@ -22,163 +22,161 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotPreflightTest {
 
-    private static final long GIB = 1L << 20;
+  private static final long GIB = 1L << 20;
 
-    private final Set<String> online = new HashSet<>(Set.of("prod-1", "dr-1", "dr-2"));
-    private final List<Replica> replicas =
-            new ArrayList<>(
-                    List.of(
-                            replica("data", "prod-1", true),
-                            replica("data", "dr-1", true),
-                            replica("data", "dr-2", true),
-                            replica("root", "prod-1", true),
-                            replica("root", "dr-2", true)));
-    private final Map<String, Pool> pools =
-            new HashMap<>(
-                    Map.of(
-                            "prod-1/thin", new Pool(true, 10 * GIB),
-                            "dr-1/thin", new Pool(true, 10 * GIB),
-                            "dr-2/thin", new Pool(true, 10 * GIB)));
-    private final Set<String> unfinished = new HashSet<>();
-    private final Map<String, String> owners = new HashMap<>();
-    private List<PersistentVolumeFact> active = List.of();
-    private CloneSpace space = CloneSpace.of(null);
+  private final Set<String> online = new HashSet<>(Set.of("prod-1", "dr-1", "dr-2"));
+  private final List<Replica> replicas =
+      new ArrayList<>(
+          List.of(
+              replica("data", "prod-1", true),
+              replica("data", "dr-1", true),
+              replica("data", "dr-2", true),
+              replica("root", "prod-1", true),
+              replica("root", "dr-2", true)));
+  private final Map<String, Pool> pools =
+      new HashMap<>(
+          Map.of(
+              "prod-1/thin", new Pool(true, 10 * GIB),
+              "dr-1/thin", new Pool(true, 10 * GIB),
+              "dr-2/thin", new Pool(true, 10 * GIB)));
+  private final Set<String> unfinished = new HashSet<>();
+  private final Map<String, String> owners = new HashMap<>();
+  private List<PersistentVolumeFact> active = List.of();
+  private CloneSpace space = CloneSpace.of(null);
 
-    @Test
-    void all_disks_of_a_vm_are_copied_on_one_node() {
-        assertThat(evaluate().refusals()).isEmpty();
-        assertThat(evaluate().nodes()).isEqualTo(Map.of("data", "dr-2", "root", "dr-2"));
-    }
+  @Test
+  void all_disks_of_a_vm_are_copied_on_one_node() {
+    assertThat(evaluate().refusals()).isEmpty();
+    assertThat(evaluate().nodes()).isEqualTo(Map.of("data", "dr-2", "root", "dr-2"));
+  }
 
-    @Test
-    void a_replica_that_is_copied_to_or_offline_is_left_out() {
-        replicas.set(2, replica("data", "dr-2", false));
-        assertThat(evaluate().nodes()).containsEntry("data", "dr-1");
-        online.remove("dr-1");
-        assertThat(evaluate().refusals())
-                .containsExactly(
-                        "disk data-claim (data) has no usable replica on the test cluster:"
-                                + " dr-1 is offline, dr-2 is not UpToDate");
-    }
+  @Test
+  void a_replica_that_is_copied_to_or_offline_is_left_out() {
+    replicas.set(2, replica("data", "dr-2", false));
+    assertThat(evaluate().nodes()).containsEntry("data", "dr-1");
+    online.remove("dr-1");
+    assertThat(evaluate().refusals())
+        .containsExactly(
+            "disk data-claim (data) has no usable replica on the test cluster:"
+                + " dr-1 is offline, dr-2 is not UpToDate");
+  }
 
-    /** LINSTOR takes snapshots on all nodes, even if the request names only some. */
-    @Test
-    void one_pool_without_snapshots_anywhere_is_enough_to_refuse() {
-        pools.put("prod-1/thin", new Pool(false, 10 * GIB));
-        assertThat(evaluate().refusals()).hasSize(2).allMatch(r -> r.contains("node prod-1"));
-    }
+  /** LINSTOR takes snapshots on all nodes, even if the request names only some. */
+  @Test
+  void one_pool_without_snapshots_anywhere_is_enough_to_refuse() {
+    pools.put("prod-1/thin", new Pool(false, 10 * GIB));
+    assertThat(evaluate().refusals()).hasSize(2).allMatch(r -> r.contains("node prod-1"));
+  }
 
-    @Test
-    void a_disk_is_left_alone_while_it_is_resized_or_in_another_snapshot() {
-        unfinished.add("root");
-        replicas.set(0, new Replica("data", "prod-1", "thin", true, true, true, GIB));
-        assertThat(evaluate().refusals())
-                .containsExactly(
-                        "disk data-claim (data) is being resized",
-                        "disk root-claim (root): another snapshot is in progress");
-    }
+  @Test
+  void a_disk_is_left_alone_while_it_is_resized_or_in_another_snapshot() {
+    unfinished.add("root");
+    replicas.set(0, new Replica("data", "prod-1", "thin", true, true, true, GIB));
+    assertThat(evaluate().refusals())
+        .containsExactly(
+            "disk data-claim (data) is being resized",
+            "disk root-claim (root): another snapshot is in progress");
+  }
 
-    @Test
-    void a_disk_of_others_is_not_copied() {
-        owners.put("data", "default/data-claim");
-        assertThat(evaluate().refusals()).isEmpty();
-        owners.put("data", "payroll/salaries");
-        assertThat(evaluate().refusals())
-                .singleElement()
-                .asString()
-                .startsWith("disk data-claim (data) was created for PVC payroll/salaries");
-    }
+  @Test
+  void a_disk_of_others_is_not_copied() {
+    owners.put("data", "default/data-claim");
+    assertThat(evaluate().refusals()).isEmpty();
+    owners.put("data", "payroll/salaries");
+    assertThat(evaluate().refusals())
+        .singleElement()
+        .asString()
+        .startsWith("disk data-claim (data) was created for PVC payroll/salaries");
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
-        "default/tmp-pvc-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
-        "os-images/tmp-pvc-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
-        "default/its-name-before-a-rename, true",
-        "payroll/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, false",
-        "payroll/tmp-pvc-salaries, false",
-        "default-2/data-claim, false"
-    })
-    void a_volume_that_was_created_for_another_pvc_needs_the_binding(String owner, boolean copied) {
-        owners.put("data", owner);
-        assertThat(evaluate().refusals()).as("without a binding").hasSize(1);
+  @ParameterizedTest
+  @CsvSource({
+    "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
+    "default/tmp-pvc-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
+    "os-images/tmp-pvc-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
+    "default/its-name-before-a-rename, true",
+    "payroll/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, false",
+    "payroll/tmp-pvc-salaries, false",
+    "default-2/data-claim, false"
+  })
+  void a_volume_that_was_created_for_another_pvc_needs_the_binding(String owner, boolean copied) {
+    owners.put("data", owner);
+    assertThat(evaluate().refusals()).as("without a binding").hasSize(1);
 
-        active = List.of(volume("data", "default", "data-claim", "Bound"));
-        assertThat(evaluate().refusals().isEmpty()).isEqualTo(copied);
-    }
+    active = List.of(volume("data", "default", "data-claim", "Bound"));
+    assertThat(evaluate().refusals().isEmpty()).isEqualTo(copied);
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "other, default, data-claim, Bound",
-        "data/1, default, data-claim, Bound",
-        "data, payroll, data-claim, Bound",
-        "data, default, other-claim, Bound",
-        "data, default, data-claim, Released"
-    })
-    void another_binding_at_the_active_site_does_not_count(
-            String handle, String namespace, String claim, String phase) {
-        owners.put("data", "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11");
-        active = List.of(volume(handle, namespace, claim, phase));
+  @ParameterizedTest
+  @CsvSource({
+    "other, default, data-claim, Bound",
+    "data/1, default, data-claim, Bound",
+    "data, payroll, data-claim, Bound",
+    "data, default, other-claim, Bound",
+    "data, default, data-claim, Released"
+  })
+  void another_binding_at_the_active_site_does_not_count(
+      String handle, String namespace, String claim, String phase) {
+    owners.put("data", "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11");
+    active = List.of(volume(handle, namespace, claim, phase));
 
-        assertThat(evaluate().refusals()).hasSize(1);
-    }
+    assertThat(evaluate().refusals()).hasSize(1);
+  }
 
-    private static PersistentVolumeFact volume(
-            String handle, String namespace, String claim, String phase) {
-        return new PersistentVolumeFact(
-                new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of()),
-                "linstor.csi.linbit.com",
-                handle,
-                namespace,
-                claim,
-                phase,
-                null);
-    }
+  private static PersistentVolumeFact volume(
+      String handle, String namespace, String claim, String phase) {
+    return new PersistentVolumeFact(
+        new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of()),
+        "linstor.csi.linbit.com",
+        handle,
+        namespace,
+        claim,
+        phase,
+        null);
+  }
 
-    @Test
-    void copies_need_room_to_be_written_to() {
-        pools.put("dr-2/thin", new Pool(true, GIB / 10));
-        assertThat(evaluate().refusals())
-                .containsExactly(
-                        "storage pool dr-2/thin has 102 MiB free, but the test needs 204 MiB");
-    }
+  @Test
+  void copies_need_room_to_be_written_to() {
+    pools.put("dr-2/thin", new Pool(true, GIB / 10));
+    assertThat(evaluate().refusals())
+        .containsExactly("storage pool dr-2/thin has 102 MiB free, but the test needs 204 MiB");
+  }
 
-    @Test
-    void how_much_room_copies_need_is_the_deployments_choice() {
-        pools.put("dr-2/thin", new Pool(true, GIB));
-        space = CloneSpace.of(51);
-        assertThat(evaluate().refusals())
-                .containsExactly(
-                        "storage pool dr-2/thin has 1024 MiB free, but the test needs 1044 MiB");
-        space = CloneSpace.of(0);
-        pools.put("dr-2/thin", new Pool(true, 0));
-        assertThat(evaluate().refusals()).isEmpty();
-    }
+  @Test
+  void how_much_room_copies_need_is_the_deployments_choice() {
+    pools.put("dr-2/thin", new Pool(true, GIB));
+    space = CloneSpace.of(51);
+    assertThat(evaluate().refusals())
+        .containsExactly("storage pool dr-2/thin has 1024 MiB free, but the test needs 1044 MiB");
+    space = CloneSpace.of(0);
+    pools.put("dr-2/thin", new Pool(true, 0));
+    assertThat(evaluate().refusals()).isEmpty();
+  }
 
-    /** A full pool would also stop production's replicas. */
-    @Test
-    void copies_go_when_half_of_their_room_is_used_up() {
-        List<Replica> copies = List.of(replica("copy", "dr-2", true));
-        pools.put("dr-2/thin", new Pool(true, GIB / 20));
-        assertThat(space.shortage(copies, pools)).isEmpty();
-        pools.put("dr-2/thin", new Pool(true, GIB / 20 - 1));
-        assertThat(space.shortage(copies, pools))
-                .contains(
-                        "storage pool dr-2/thin has only 51 MiB free, which is needed for the production replicas");
-    }
+  /** A full pool would also stop production's replicas. */
+  @Test
+  void copies_go_when_half_of_their_room_is_used_up() {
+    List<Replica> copies = List.of(replica("copy", "dr-2", true));
+    pools.put("dr-2/thin", new Pool(true, GIB / 20));
+    assertThat(space.shortage(copies, pools)).isEmpty();
+    pools.put("dr-2/thin", new Pool(true, GIB / 20 - 1));
+    assertThat(space.shortage(copies, pools))
+        .contains(
+            "storage pool dr-2/thin has only 51 MiB free, which is needed for the production replicas");
+  }
 
-    private Verdict evaluate() {
-        return SnapshotPreflight.of(
-                List.of(
-                        new Wanted("vm", "data-claim", "data", 0, false).boundBy(active, "default"),
-                        new Wanted("vm", "root-claim", "root", 0, false)),
-                Set.of("dr-1", "dr-2"),
-                "default",
-                new Linstor(online, replicas, pools, unfinished, owners),
-                space);
-    }
+  private Verdict evaluate() {
+    return SnapshotPreflight.of(
+        List.of(
+            new Wanted("vm", "data-claim", "data", 0, false).boundBy(active, "default"),
+            new Wanted("vm", "root-claim", "root", 0, false)),
+        Set.of("dr-1", "dr-2"),
+        "default",
+        new Linstor(online, replicas, pools, unfinished, owners),
+        space);
+  }
 
-    private static Replica replica(String resource, String node, boolean upToDate) {
-        return new Replica(resource, node, "thin", true, upToDate, false, GIB);
-    }
+  private static Replica replica(String resource, String node, boolean upToDate) {
+    return new Replica(resource, node, "thin", true, upToDate, false, GIB);
+  }
 }

@@ -21,75 +21,73 @@ import org.jspecify.annotations.Nullable;
  * @param discardedBytes what a repair is approved to discard
  */
 public record Progress(
-        List<MemberProgress> members,
-        @Nullable Long closedEpoch,
-        @Nullable String fence,
-        @Nullable LossEstimate loss,
-        String blockedBy,
-        @Nullable String client,
-        @Nullable String requestedBy,
-        @Nullable Estimate estimate,
-        List<String> commands,
-        @Nullable Long discardedBytes) {
+    List<MemberProgress> members,
+    @Nullable Long closedEpoch,
+    @Nullable String fence,
+    @Nullable LossEstimate loss,
+    String blockedBy,
+    @Nullable String client,
+    @Nullable String requestedBy,
+    @Nullable Estimate estimate,
+    List<String> commands,
+    @Nullable Long discardedBytes) {
 
-    public Progress(
-            List<MemberProgress> members,
-            @Nullable Long closedEpoch,
-            @Nullable String fence,
-            @Nullable LossEstimate loss,
-            String blockedBy) {
-        this(members, closedEpoch, fence, loss, blockedBy, null, null, null, List.of(), null);
-    }
+  public Progress(
+      List<MemberProgress> members,
+      @Nullable Long closedEpoch,
+      @Nullable String fence,
+      @Nullable LossEstimate loss,
+      String blockedBy) {
+    this(members, closedEpoch, fence, loss, blockedBy, null, null, null, List.of(), null);
+  }
 
-    public static final Progress NONE = new Progress(List.of(), null, null, null, "");
+  public static final Progress NONE = new Progress(List.of(), null, null, null, "");
 
-    /** The progress of a request that has not passed preflight yet. */
-    public static Progress waiting(String holdup) {
-        return new Progress(List.of(), null, null, null, holdup);
-    }
+  /** The progress of a request that has not passed preflight yet. */
+  public static Progress waiting(String holdup) {
+    return new Progress(List.of(), null, null, null, holdup);
+  }
 
-    public Progress discarding(@Nullable Long bytes) {
-        return new Progress(
-                members,
-                closedEpoch,
-                fence,
-                loss,
-                blockedBy,
-                client,
-                requestedBy,
-                estimate,
-                commands,
-                bytes);
-    }
+  public Progress discarding(@Nullable Long bytes) {
+    return new Progress(
+        members,
+        closedEpoch,
+        fence,
+        loss,
+        blockedBy,
+        client,
+        requestedBy,
+        estimate,
+        commands,
+        bytes);
+  }
 
-    public Progress of(Optional<String> user) {
-        return new Progress(
-                members,
-                closedEpoch,
-                fence,
-                loss,
-                blockedBy,
-                client,
-                user.orElse(requestedBy),
-                estimate,
-                commands,
-                discardedBytes);
-    }
+  public Progress of(Optional<String> user) {
+    return new Progress(
+        members,
+        closedEpoch,
+        fence,
+        loss,
+        blockedBy,
+        client,
+        user.orElse(requestedBy),
+        estimate,
+        commands,
+        discardedBytes);
+  }
 
-    public static Progress forecast(
-            List<MemberProgress> members,
-            Optional<LossEstimate> loss,
-            Optional<Estimate> estimate) {
-        return new Progress(
-                members,
-                null,
-                null,
-                loss.orElse(null),
-                "",
-                null,
-                null,
-                estimate.orElse(null),
-                List.of(),
-                null);
-    }
+  public static Progress forecast(
+      List<MemberProgress> members, Optional<LossEstimate> loss, Optional<Estimate> estimate) {
+    return new Progress(
+        members,
+        null,
+        null,
+        loss.orElse(null),
+        "",
+        null,
+        null,
+        estimate.orElse(null),
+        List.of(),
+        null);
+  }
 }

@@ -39,315 +39,304 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeDetector {
 
-    private static final Change EVERYTHING = new Change.Everything();
+  private static final Change EVERYTHING = new Change.Everything();
 
-    private static final Set<String> SYNC_ANNOTATIONS =
-            Set.of(
-                    ApiGroups.COPIED_SPEC,
-                    ApiGroups.CARRIED_SPEC,
-                    ApiGroups.SEAL,
-                    ApiGroups.LAST_SYNC);
+  private static final Set<String> SYNC_ANNOTATIONS =
+      Set.of(ApiGroups.COPIED_SPEC, ApiGroups.CARRIED_SPEC, ApiGroups.SEAL, ApiGroups.LAST_SYNC);
 
-    private final Disks disks;
-    private final Function<String, Collection<ClusterFact>> nodes;
+  private final Disks disks;
+  private final Function<String, Collection<ClusterFact>> nodes;
 
-    /**
-     * @param nodes the nodes of a cluster
-     */
-    ChangeDetector(Disks disks, Function<String, Collection<ClusterFact>> nodes) {
-        this.disks = disks;
-        this.nodes = nodes;
+  /**
+   * @param nodes the nodes of a cluster
+   */
+  ChangeDetector(Disks disks, Function<String, Collection<ClusterFact>> nodes) {
+    this.disks = disks;
+    this.nodes = nodes;
+  }
+
+  /** The change between two facts about one object, one of which may be missing. */
+  Change of(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    ClusterFact subject = after == null ? Objects.requireNonNull(before) : after;
+    return switch (subject) {
+      case VirtualMachineFact _ -> machine(key, before, after);
+      case VirtualMachineInstanceFact _ -> guest(key, before, after);
+      case LauncherPodFact pod -> new Change.Running(key.namespace(), Set.of(pod.vm()));
+      case PersistentVolumeClaimFact _ -> pvc(key);
+      case PersistentVolumeFact _ -> disks.volume(key.cluster(), key.name());
+      case VolumeAttachmentFact at -> running(disks.volume(key.cluster(), at.volume()));
+      case FenceFact _ -> fence(key, before, after);
+      case ConfigurationFact _ -> disks.needing(key);
+      case CustomResourceFact _ -> resource(key, before, after);
+      case NodeFact _, StorageClassFact _, ReachabilityFact _ -> EVERYTHING;
+    };
+  }
+
+  /** The change of a VM. Its status is written frequently, and most of it is not in the fact. */
+  private Change machine(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    if (!(before instanceof VirtualMachineFact was)
+        || !(after instanceof VirtualMachineFact is)
+        || !undefined(was).equals(undefined(is))
+        || !Resizing.keepsNodes(host(was), host(is), nodes.apply(key.cluster()))) {
+      return new Change.Machines(key.namespace(), withSharers(key, before, after));
     }
+    return digest(was).equals(digest(is))
+        ? new Change.Machines(key.namespace(), Set.of())
+        : new Change.Rewritten(key, digest(is));
+  }
 
-    /** The change between two facts about one object, one of which may be missing. */
-    Change of(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        ClusterFact subject = after == null ? Objects.requireNonNull(before) : after;
-        return switch (subject) {
-            case VirtualMachineFact _ -> machine(key, before, after);
-            case VirtualMachineInstanceFact _ -> guest(key, before, after);
-            case LauncherPodFact pod -> new Change.Running(key.namespace(), Set.of(pod.vm()));
-            case PersistentVolumeClaimFact _ -> pvc(key);
-            case PersistentVolumeFact _ -> disks.volume(key.cluster(), key.name());
-            case VolumeAttachmentFact at -> running(disks.volume(key.cluster(), at.volume()));
-            case FenceFact _ -> fence(key, before, after);
-            case ConfigurationFact _ -> disks.needing(key);
-            case CustomResourceFact _ -> resource(key, before, after);
-            case NodeFact _, StorageClassFact _, ReachabilityFact _ -> EVERYTHING;
-        };
+  /**
+   * An edit that changes a VM's node requirements. The group's status update can be deferred, but
+   * syncing the VM should not be.
+   */
+  static Optional<Change> resized(
+      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    return before instanceof VirtualMachineFact was
+            && after instanceof VirtualMachineFact is
+            && !Objects.equals(host(was), host(is))
+        ? Optional.of(new Change.Rewritten(key, digest(is)))
+        : Optional.empty();
+  }
+
+  private static @Nullable HostNeeds host(VirtualMachineFact vm) {
+    VirtualMachineDefinition definition = vm.definition();
+    return definition == null ? null : definition.host();
+  }
+
+  /** A VM and the VMs that share a disk with it, because their eligibility depends on it. */
+  private Set<String> withSharers(
+      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    Set<String> vms = new HashSet<>(Set.of(key.name()));
+    Stream.of(Optional.ofNullable(before), Optional.ofNullable(after))
+        .flatMap(Optional::stream)
+        .flatMap(fact -> ((VirtualMachineFact) fact).claims().stream())
+        .forEach(claim -> vms.addAll(disks.users(key.namespace(), claim)));
+    return vms;
+  }
+
+  private static String digest(VirtualMachineFact vm) {
+    VirtualMachineDefinition definition = vm.definition();
+    return definition == null ? "" : definition.digest();
+  }
+
+  /**
+   * The VM without its digest, versions and node requirements, which change with edits to its spec.
+   */
+  private static VirtualMachineFact undefined(VirtualMachineFact vm) {
+    ObjectMeta meta = vm.meta();
+    VirtualMachineDefinition definition = vm.definition();
+    return new VirtualMachineFact(
+        new ObjectMeta(
+            meta.uid(),
+            "",
+            0,
+            meta.createdAt(),
+            meta.deletedAt(),
+            withoutSyncAnnotations(meta.annotations())),
+        vm.running(),
+        vm.runStrategy(),
+        vm.claims(),
+        vm.unprotectable(),
+        vm.printableStatus(),
+        definition == null
+            ? null
+            : new VirtualMachineDefinition(
+                "",
+                definition.needs(),
+                definition.openInterfaces(),
+                definition.keepsState(),
+                definition.openFirmware(),
+                definition.nodes(),
+                null,
+                definition.discs(),
+                definition.replicaAffinity(),
+                definition.ownPreferences(),
+                definition.managedBy()),
+        vm.problem(),
+        vm.lockedBy(),
+        vm.startRequested(),
+        vm.pins());
+  }
+
+  /** The annotations except the sync bookkeeping, which changes with every sync. */
+  private static Map<String, String> withoutSyncAnnotations(Map<String, String> annotations) {
+    if (Collections.disjoint(annotations.keySet(), SYNC_ANNOTATIONS)) {
+      return annotations;
     }
+    Map<String, String> rest = new HashMap<>(annotations);
+    rest.keySet().removeAll(SYNC_ANNOTATIONS);
+    return rest;
+  }
 
-    /** The change of a VM. Its status is written frequently, and most of it is not in the fact. */
-    private Change machine(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        if (!(before instanceof VirtualMachineFact was)
-                || !(after instanceof VirtualMachineFact is)
-                || !undefined(was).equals(undefined(is))
-                || !Resizing.keepsNodes(host(was), host(is), nodes.apply(key.cluster()))) {
-            return new Change.Machines(key.namespace(), withSharers(key, before, after));
-        }
-        return digest(was).equals(digest(is))
-                ? new Change.Machines(key.namespace(), Set.of())
-                : new Change.Rewritten(key, digest(is));
+  /** Reduces a change of VMs to their power state. */
+  static Change running(Change change) {
+    return change instanceof Change.Machines(var namespace, var vms)
+        ? new Change.Running(namespace, vms)
+        : change;
+  }
+
+  private Change pvc(FactKey key) {
+    Set<String> vms = disks.users(key.namespace(), key.name());
+    if (disks.needing(key) instanceof Change.Machines(_, var readers) && !readers.isEmpty()) {
+      vms = new HashSet<>(vms);
+      vms.addAll(readers);
     }
+    return new Change.Machines(key.namespace(), vms);
+  }
 
-    /**
-     * An edit that changes a VM's node requirements. The group's status update can be deferred, but
-     * syncing the VM should not be.
-     */
-    static Optional<Change> resized(
-            FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        return before instanceof VirtualMachineFact was
-                        && after instanceof VirtualMachineFact is
-                        && !Objects.equals(host(was), host(is))
-                ? Optional.of(new Change.Rewritten(key, digest(is)))
-                : Optional.empty();
+  /** The change of a VMI. The identity of its guest is part of the copied definition. */
+  private static Change guest(
+      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    Change running = new Change.Running(key.namespace(), Set.of(key.name()));
+    return addresses(before).equals(addresses(after)) && firmware(before).equals(firmware(after))
+        ? running
+        : new Change.Machines(key.namespace(), Set.of(key.name()));
+  }
+
+  private static Map<String, String> addresses(@Nullable ClusterFact guest) {
+    return guest instanceof VirtualMachineInstanceFact fact && fact.macs() != null
+        ? fact.macs()
+        : Map.of();
+  }
+
+  private static String firmware(@Nullable ClusterFact guest) {
+    return guest instanceof VirtualMachineInstanceFact fact
+        ? Stream.of(fact.firmwareUuid(), fact.firmwareSerial())
+            .filter(Objects::nonNull)
+            .collect(Collectors.joining("/"))
+        : "";
+  }
+
+  private static Change fence(
+      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    if (!(before instanceof FenceFact was) || !(after instanceof FenceFact is)) {
+      return new Change.Namespace(key.namespace());
     }
+    Set<String> vms = new HashSet<>(was.claims().keySet());
+    vms.addAll(is.claims().keySet());
+    vms.removeIf(vm -> Objects.equals(was.claims().get(vm), is.claims().get(vm)));
+    return new Change.Machines(key.namespace(), vms);
+  }
 
-    private static @Nullable HostNeeds host(VirtualMachineFact vm) {
-        VirtualMachineDefinition definition = vm.definition();
-        return definition == null ? null : definition.host();
+  private static Change resource(
+      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    CustomResourceFact was = before instanceof CustomResourceFact f ? f : null;
+    CustomResourceFact is = after instanceof CustomResourceFact f ? f : null;
+    boolean onQuorum = key.cluster().equals(FactKey.QUORUM);
+    if (is(key, ResourceKind.GROUP_OWNERSHIP)) {
+      return ownership(was, is);
     }
-
-    /** A VM and the VMs that share a disk with it, because their eligibility depends on it. */
-    private Set<String> withSharers(
-            FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        Set<String> vms = new HashSet<>(Set.of(key.name()));
-        Stream.of(Optional.ofNullable(before), Optional.ofNullable(after))
-                .flatMap(Optional::stream)
-                .flatMap(fact -> ((VirtualMachineFact) fact).claims().stream())
-                .forEach(claim -> vms.addAll(disks.users(key.namespace(), claim)));
-        return vms;
+    if (is(key, ResourceKind.PROTECTION_GROUP)) {
+      return sameSpec(was, is)
+          ? group(key, Objects.requireNonNull(was), Objects.requireNonNull(is))
+          : onQuorum ? EVERYTHING : specChange(key, was, is);
     }
-
-    private static String digest(VirtualMachineFact vm) {
-        VirtualMachineDefinition definition = vm.definition();
-        return definition == null ? "" : definition.digest();
+    if (is(key, ResourceKind.FAILOVER) && onQuorum) {
+      return new Change.Operation(key.name(), operatedOn(is).or(() -> operatedOn(was)));
     }
-
-    /**
-     * The VM without its digest, versions and node requirements, which change with edits to its
-     * spec.
-     */
-    private static VirtualMachineFact undefined(VirtualMachineFact vm) {
-        ObjectMeta meta = vm.meta();
-        VirtualMachineDefinition definition = vm.definition();
-        return new VirtualMachineFact(
-                new ObjectMeta(
-                        meta.uid(),
-                        "",
-                        0,
-                        meta.createdAt(),
-                        meta.deletedAt(),
-                        withoutSyncAnnotations(meta.annotations())),
-                vm.running(),
-                vm.runStrategy(),
-                vm.claims(),
-                vm.unprotectable(),
-                vm.printableStatus(),
-                definition == null
-                        ? null
-                        : new VirtualMachineDefinition(
-                                "",
-                                definition.needs(),
-                                definition.openInterfaces(),
-                                definition.keepsState(),
-                                definition.openFirmware(),
-                                definition.nodes(),
-                                null,
-                                definition.discs(),
-                                definition.replicaAffinity(),
-                                definition.ownPreferences(),
-                                definition.managedBy()),
-                vm.problem(),
-                vm.lockedBy(),
-                vm.startRequested(),
-                vm.pins());
+    if (is(key, ResourceKind.PROTECTION_ZONE)) {
+      return isStatusOnly(was, is) ? new Change.Machines(key.namespace(), Set.of()) : EVERYTHING;
     }
+    boolean alias =
+        is(key, ResourceKind.ALIAS_PROTECTION_GROUP) || is(key, ResourceKind.ALIAS_FAILOVER);
+    return onQuorum && alias
+        ? EVERYTHING
+        : new Change.Resource(key, groupInStatus(is).or(() -> groupInStatus(was)));
+  }
 
-    /** The annotations except the sync bookkeeping, which changes with every sync. */
-    private static Map<String, String> withoutSyncAnnotations(Map<String, String> annotations) {
-        if (Collections.disjoint(annotations.keySet(), SYNC_ANNOTATIONS)) {
-            return annotations;
-        }
-        Map<String, String> rest = new HashMap<>(annotations);
-        rest.keySet().removeAll(SYNC_ANNOTATIONS);
-        return rest;
+  /**
+   * Whether only the status of a ProtectionZone has changed. Site health and usage change it
+   * frequently, and no decision depends on it.
+   */
+  private static boolean isStatusOnly(
+      @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
+    return was != null
+        && is != null
+        && sameSpec(was, is)
+        && was.meta().deleting() == is.meta().deleting()
+        && was.status().path("conditions").equals(is.status().path("conditions"));
+  }
+
+  private static Change ownership(
+      @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
+    CustomResourceFact any = is == null ? Objects.requireNonNull(was) : is;
+    String namespace = any.spec().path("namespace").asText();
+    if (is == null) {
+      return new Change.Namespace(namespace);
     }
+    GroupId group = new GroupId(namespace, any.spec().path("group").asText());
+    return was == null ? new Change.GroupSpec(group, Set.of()) : new Change.Group(group);
+  }
 
-    /** Reduces a change of VMs to their power state. */
-    static Change running(Change change) {
-        return change instanceof Change.Machines(var namespace, var vms)
-                ? new Change.Running(namespace, vms)
-                : change;
+  private static Change specChange(
+      FactKey key, @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
+    Set<String> vms = new HashSet<>();
+    for (CustomResourceFact fact : new CustomResourceFact[] {was, is}) {
+      if (fact != null) {
+        fact.spec()
+            .path("virtualMachines")
+            .forEach(member -> vms.add(member.path("name").asText()));
+      }
     }
+    return new Change.GroupSpec(new GroupId(key.namespace(), key.name()), vms);
+  }
 
-    private Change pvc(FactKey key) {
-        Set<String> vms = disks.users(key.namespace(), key.name());
-        if (disks.needing(key) instanceof Change.Machines(_, var readers) && !readers.isEmpty()) {
-            vms = new HashSet<>(vms);
-            vms.addAll(readers);
-        }
-        return new Change.Machines(key.namespace(), vms);
-    }
+  private static boolean sameSpec(
+      @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
+    return was != null
+        && is != null
+        && was.meta().uid().equals(is.meta().uid())
+        && was.spec().equals(is.spec())
+        && Objects.equals(was.labels(), is.labels())
+        && was.meta().annotations().equals(is.meta().annotations());
+  }
 
-    /** The change of a VMI. The identity of its guest is part of the copied definition. */
-    private static Change guest(
-            FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        Change running = new Change.Running(key.namespace(), Set.of(key.name()));
-        return addresses(before).equals(addresses(after))
-                        && firmware(before).equals(firmware(after))
-                ? running
-                : new Change.Machines(key.namespace(), Set.of(key.name()));
-    }
+  private static Change group(FactKey key, CustomResourceFact was, CustomResourceFact is) {
+    Optional<GroupId> group = group(key, is);
+    boolean statusOnly =
+        was.meta().deleting() == is.meta().deleting() && was.finalizers().equals(is.finalizers());
+    return group
+        .<Change>map(g -> statusOnly ? new Change.GroupStatus(g) : new Change.Group(g))
+        .orElse(EVERYTHING);
+  }
 
-    private static Map<String, String> addresses(@Nullable ClusterFact guest) {
-        return guest instanceof VirtualMachineInstanceFact fact && fact.macs() != null
-                ? fact.macs()
-                : Map.of();
-    }
+  /** The group of an object. A group in {@code dr-<d>} has the namespace of its VMs. */
+  private static Optional<GroupId> group(FactKey key, CustomResourceFact is) {
+    String namespace =
+        key.cluster().equals(FactKey.QUORUM)
+            ? is.spec().at("/virtualMachines/0/namespace").asText()
+            : key.namespace();
+    return namespace.isEmpty() ? Optional.empty() : Optional.of(new GroupId(namespace, key.name()));
+  }
 
-    private static String firmware(@Nullable ClusterFact guest) {
-        return guest instanceof VirtualMachineInstanceFact fact
-                ? Stream.of(fact.firmwareUuid(), fact.firmwareSerial())
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.joining("/"))
-                : "";
-    }
+  private static Optional<GroupId> operatedOn(@Nullable CustomResourceFact failover) {
+    return Optional.ofNullable(failover)
+        .map(f -> f.status().at("/operation/group").asText())
+        .filter(text -> text.contains("/"))
+        .map(GroupId::parse);
+  }
 
-    private static Change fence(
-            FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        if (!(before instanceof FenceFact was) || !(after instanceof FenceFact is)) {
-            return new Change.Namespace(key.namespace());
-        }
-        Set<String> vms = new HashSet<>(was.claims().keySet());
-        vms.addAll(is.claims().keySet());
-        vms.removeIf(vm -> Objects.equals(was.claims().get(vm), is.claims().get(vm)));
-        return new Change.Machines(key.namespace(), vms);
-    }
+  private static Optional<GroupId> groupInStatus(@Nullable CustomResourceFact object) {
+    return Optional.ofNullable(object)
+        .map(o -> o.status().path("group").asText())
+        .filter(text -> text.contains("/"))
+        .map(GroupId::parse);
+  }
 
-    private static Change resource(
-            FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
-        CustomResourceFact was = before instanceof CustomResourceFact f ? f : null;
-        CustomResourceFact is = after instanceof CustomResourceFact f ? f : null;
-        boolean onQuorum = key.cluster().equals(FactKey.QUORUM);
-        if (is(key, ResourceKind.GROUP_OWNERSHIP)) {
-            return ownership(was, is);
-        }
-        if (is(key, ResourceKind.PROTECTION_GROUP)) {
-            return sameSpec(was, is)
-                    ? group(key, Objects.requireNonNull(was), Objects.requireNonNull(is))
-                    : onQuorum ? EVERYTHING : specChange(key, was, is);
-        }
-        if (is(key, ResourceKind.FAILOVER) && onQuorum) {
-            return new Change.Operation(key.name(), operatedOn(is).or(() -> operatedOn(was)));
-        }
-        if (is(key, ResourceKind.PROTECTION_ZONE)) {
-            return isStatusOnly(was, is)
-                    ? new Change.Machines(key.namespace(), Set.of())
-                    : EVERYTHING;
-        }
-        boolean alias =
-                is(key, ResourceKind.ALIAS_PROTECTION_GROUP)
-                        || is(key, ResourceKind.ALIAS_FAILOVER);
-        return onQuorum && alias
-                ? EVERYTHING
-                : new Change.Resource(key, groupInStatus(is).or(() -> groupInStatus(was)));
-    }
+  private static boolean is(FactKey key, ResourceKind kind) {
+    return key.kind().equals(kind.qualified());
+  }
 
-    /**
-     * Whether only the status of a ProtectionZone has changed. Site health and usage change it
-     * frequently, and no decision depends on it.
-     */
-    private static boolean isStatusOnly(
-            @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
-        return was != null
-                && is != null
-                && sameSpec(was, is)
-                && was.meta().deleting() == is.meta().deleting()
-                && was.status().path("conditions").equals(is.status().path("conditions"));
-    }
+  /** Finds the VMs that use a disk, on any cluster. */
+  interface Disks {
 
-    private static Change ownership(
-            @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
-        CustomResourceFact any = is == null ? Objects.requireNonNull(was) : is;
-        String namespace = any.spec().path("namespace").asText();
-        if (is == null) {
-            return new Change.Namespace(namespace);
-        }
-        GroupId group = new GroupId(namespace, any.spec().path("group").asText());
-        return was == null ? new Change.GroupSpec(group, Set.of()) : new Change.Group(group);
-    }
+    /** VMs that use a PVC. */
+    Set<String> users(String namespace, String claim);
 
-    private static Change specChange(
-            FactKey key, @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
-        Set<String> vms = new HashSet<>();
-        for (CustomResourceFact fact : new CustomResourceFact[] {was, is}) {
-            if (fact != null) {
-                fact.spec()
-                        .path("virtualMachines")
-                        .forEach(member -> vms.add(member.path("name").asText()));
-            }
-        }
-        return new Change.GroupSpec(new GroupId(key.namespace(), key.name()), vms);
-    }
+    /** The VMs that refer to an object. */
+    Change needing(FactKey key);
 
-    private static boolean sameSpec(
-            @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
-        return was != null
-                && is != null
-                && was.meta().uid().equals(is.meta().uid())
-                && was.spec().equals(is.spec())
-                && Objects.equals(was.labels(), is.labels())
-                && was.meta().annotations().equals(is.meta().annotations());
-    }
-
-    private static Change group(FactKey key, CustomResourceFact was, CustomResourceFact is) {
-        Optional<GroupId> group = group(key, is);
-        boolean statusOnly =
-                was.meta().deleting() == is.meta().deleting()
-                        && was.finalizers().equals(is.finalizers());
-        return group.<Change>map(g -> statusOnly ? new Change.GroupStatus(g) : new Change.Group(g))
-                .orElse(EVERYTHING);
-    }
-
-    /** The group of an object. A group in {@code dr-<d>} has the namespace of its VMs. */
-    private static Optional<GroupId> group(FactKey key, CustomResourceFact is) {
-        String namespace =
-                key.cluster().equals(FactKey.QUORUM)
-                        ? is.spec().at("/virtualMachines/0/namespace").asText()
-                        : key.namespace();
-        return namespace.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new GroupId(namespace, key.name()));
-    }
-
-    private static Optional<GroupId> operatedOn(@Nullable CustomResourceFact failover) {
-        return Optional.ofNullable(failover)
-                .map(f -> f.status().at("/operation/group").asText())
-                .filter(text -> text.contains("/"))
-                .map(GroupId::parse);
-    }
-
-    private static Optional<GroupId> groupInStatus(@Nullable CustomResourceFact object) {
-        return Optional.ofNullable(object)
-                .map(o -> o.status().path("group").asText())
-                .filter(text -> text.contains("/"))
-                .map(GroupId::parse);
-    }
-
-    private static boolean is(FactKey key, ResourceKind kind) {
-        return key.kind().equals(kind.qualified());
-    }
-
-    /** Finds the VMs that use a disk, on any cluster. */
-    interface Disks {
-
-        /** VMs that use a PVC. */
-        Set<String> users(String namespace, String claim);
-
-        /** The VMs that refer to an object. */
-        Change needing(FactKey key);
-
-        /** The VMs that use a volume. */
-        Change volume(String cluster, String volume);
-    }
+    /** The VMs that use a volume. */
+    Change volume(String cluster, String volume);
+  }
 }

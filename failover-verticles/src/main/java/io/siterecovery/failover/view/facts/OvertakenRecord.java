@@ -12,22 +12,21 @@ import org.jspecify.annotations.Nullable;
  * @param known null if the view has observed its deletion
  */
 public record OvertakenRecord(
-        FactKey key, @Nullable ClusterFact recorded, @Nullable ClusterFact known) {
+    FactKey key, @Nullable ClusterFact recorded, @Nullable ClusterFact known) {
 
-    /**
-     * Whether the API server has lost the later state.
-     *
-     * @param resourceVersion of the object, read after that state was known; null: it does not
-     *     exist
-     */
-    public boolean countsAgain(@Nullable String resourceVersion) {
-        if (resourceVersion == null) {
-            // An object that the topic has will get a tombstone there.
-            return recorded == null;
-        }
-        long now = Facts.version(resourceVersion);
-        return known == null
-                ? recorded != null && now <= Facts.version(recorded)
-                : now < Facts.version(known);
+  /**
+   * Whether the API server has lost the later state.
+   *
+   * @param resourceVersion of the object, read after that state was known; null: it does not exist
+   */
+  public boolean countsAgain(@Nullable String resourceVersion) {
+    if (resourceVersion == null) {
+      // An object that the topic has will get a tombstone there.
+      return recorded == null;
     }
+    long now = Facts.version(resourceVersion);
+    return known == null
+        ? recorded != null && now <= Facts.version(recorded)
+        : now < Facts.version(known);
+  }
 }

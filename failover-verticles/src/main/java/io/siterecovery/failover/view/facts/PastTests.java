@@ -19,66 +19,60 @@ import org.jspecify.annotations.Nullable;
 /** The results of past TestFailovers whose objects still exist. */
 final class PastTests {
 
-    private record Ended(GroupId group, LastTest test) {}
+  private record Ended(GroupId group, LastTest test) {}
 
-    private final Map<FactKey, Ended> tests = new HashMap<>();
+  private final Map<FactKey, Ended> tests = new HashMap<>();
 
-    void update(FactKey key, @Nullable ClusterFact fact) {
-        if (!key.kind().equals(ResourceKind.TEST_FAILOVER.qualified())) {
-            return;
-        }
-        tests.remove(key);
-        if (fact instanceof CustomResourceFact test) {
-            ended(key, test)
-                    .filter(ended -> mayTest(key, ended.group()))
-                    .ifPresent(ended -> tests.put(key, ended));
-        }
+  void update(FactKey key, @Nullable ClusterFact fact) {
+    if (!key.kind().equals(ResourceKind.TEST_FAILOVER.qualified())) {
+      return;
     }
-
-    List<LastTest> of(GroupId group) {
-        return tests.isEmpty()
-                ? List.of()
-                : tests.values().stream()
-                        .filter(ended -> ended.group().equals(group))
-                        .map(Ended::test)
-                        .toList();
+    tests.remove(key);
+    if (fact instanceof CustomResourceFact test) {
+      ended(key, test)
+          .filter(ended -> mayTest(key, ended.group()))
+          .ifPresent(ended -> tests.put(key, ended));
     }
+  }
 
-    /** An object in one namespace must not change the status of a group in another. */
-    private static boolean mayTest(FactKey test, GroupId group) {
-        return test.cluster().equals(FactKey.QUORUM) || test.namespace().equals(group.namespace());
-    }
+  List<LastTest> of(GroupId group) {
+    return tests.isEmpty()
+        ? List.of()
+        : tests.values().stream()
+            .filter(ended -> ended.group().equals(group))
+            .map(Ended::test)
+            .toList();
+  }
 
-    private static Optional<Ended> ended(FactKey key, CustomResourceFact test) {
-        TestFailoverStatus status;
-        try {
-            status = ResourceJson.read("status", test.status(), TestFailoverStatus.class);
-        } catch (MalformedResource unreadable) {
-            return Optional.empty();
-        }
-        boolean conclusive = status.report() == null || status.report().inconclusive() == null;
-        if (!conclusive
-                || status.group() == null
-                || status.result() == null
-                || status.finishedAt() == null) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Ended(
-                        GroupId.parse(status.group()),
-                        ProtectionGroupStatusLastTestBuilder.builder()
-                                .name(key.cluster() + "/" + key.namespace() + "/" + key.name())
-                                .result(status.result())
-                                .finishedAt(status.finishedAt())
-                                .provenAt(
-                                        status.result().equals("Succeeded")
-                                                ? status.finishedAt()
-                                                : null)
-                                .message(status.message())
-                                .recoverySeconds(
-                                        status.report() == null
-                                                ? null
-                                                : status.report().recoverySeconds())
-                                .build()));
+  /** An object in one namespace must not change the status of a group in another. */
+  private static boolean mayTest(FactKey test, GroupId group) {
+    return test.cluster().equals(FactKey.QUORUM) || test.namespace().equals(group.namespace());
+  }
+
+  private static Optional<Ended> ended(FactKey key, CustomResourceFact test) {
+    TestFailoverStatus status;
+    try {
+      status = ResourceJson.read("status", test.status(), TestFailoverStatus.class);
+    } catch (MalformedResource unreadable) {
+      return Optional.empty();
     }
+    boolean conclusive = status.report() == null || status.report().inconclusive() == null;
+    if (!conclusive
+        || status.group() == null
+        || status.result() == null
+        || status.finishedAt() == null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Ended(
+            GroupId.parse(status.group()),
+            ProtectionGroupStatusLastTestBuilder.builder()
+                .name(key.cluster() + "/" + key.namespace() + "/" + key.name())
+                .result(status.result())
+                .finishedAt(status.finishedAt())
+                .provenAt(status.result().equals("Succeeded") ? status.finishedAt() : null)
+                .message(status.message())
+                .recoverySeconds(status.report() == null ? null : status.report().recoverySeconds())
+                .build()));
+  }
 }

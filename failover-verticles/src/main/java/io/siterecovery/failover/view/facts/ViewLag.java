@@ -19,161 +19,157 @@ import org.jspecify.annotations.Nullable;
  * later one exists.
  */
 public final class ViewLag {
-    /** Every agent that stops causes a moment of doubt, which is not worth reporting. */
-    private static final Duration REPORT_AFTER = Duration.ofSeconds(10);
+  /** Every agent that stops causes a moment of doubt, which is not worth reporting. */
+  private static final Duration REPORT_AFTER = Duration.ofSeconds(10);
 
-    private static final int MAX_PERIODS = 1_000;
+  private static final int MAX_PERIODS = 1_000;
 
-    private record Period(Instant from, Instant until) {}
+  private record Period(Instant from, Instant until) {}
 
-    private final Runnable caughtUp;
-    private final Map<String, ReadPosition> sites = new TreeMap<>();
+  private final Runnable caughtUp;
+  private final Map<String, ReadPosition> sites = new TreeMap<>();
 
-    /** Disjoint, and the latest first. */
-    private final Deque<Period> lost = new ArrayDeque<>();
+  /** Disjoint, and the latest first. */
+  private final Deque<Period> lost = new ArrayDeque<>();
 
-    private @Nullable Instant startedAt;
-    private long nextFact;
+  private @Nullable Instant startedAt;
+  private long nextFact;
 
-    ViewLag(Runnable caughtUp) {
-        this.caughtUp = caughtUp;
+  ViewLag(Runnable caughtUp) {
+    this.caughtUp = caughtUp;
+  }
+
+  /** Begins to measure. The records that a new instance reads first are old, but not late. */
+  public void start(Instant now) {
+    if (startedAt == null) {
+      startedAt = now;
     }
+  }
 
-    /** Begins to measure. The records that a new instance reads first are old, but not late. */
-    public void start(Instant now) {
-        if (startedAt == null) {
-            startedAt = now;
-        }
-    }
+  public boolean isBehind(Instant now) {
+    return knownAt(now).isBefore(now);
+  }
 
-    public boolean isBehind(Instant now) {
-        return knownAt(now).isBefore(now);
-    }
+  /** Whether the view has been behind for so long that users should be told. */
+  public boolean isOverloaded(Instant now) {
+    count(now);
+    return isBehind(now)
+        && !lost.isEmpty()
+        && !lost.getFirst().from().plus(REPORT_AFTER).isAfter(now);
+  }
 
-    /** Whether the view has been behind for so long that users should be told. */
-    public boolean isOverloaded(Instant now) {
-        count(now);
-        return isBehind(now)
-                && !lost.isEmpty()
-                && !lost.getFirst().from().plus(REPORT_AFTER).isAfter(now);
-    }
+  /** Whether statuses should wait, because the view may be about to catch up. */
+  public boolean isBrieflyBehind(Instant now) {
+    return isBehind(now) && !isOverloaded(now);
+  }
 
-    /** Whether statuses should wait, because the view may be about to catch up. */
-    public boolean isBrieflyBehind(Instant now) {
-        return isBehind(now) && !isOverloaded(now);
-    }
+  /** The latest time for which the view knows which agents were reporting. */
+  public Instant knownAt(Instant now) {
+    return nextExpiry().filter(now::isAfter).orElse(now);
+  }
 
-    /** The latest time for which the view knows which agents were reporting. */
-    public Instant knownAt(Instant now) {
-        return nextExpiry().filter(now::isAfter).orElse(now);
-    }
+  /** When the view falls behind, unless heartbeats arrive. */
+  public Optional<Instant> nextExpiry() {
+    return startedAt == null
+        ? Optional.empty()
+        : sites.values().stream()
+            .flatMap(site -> site.nextExpiry().stream())
+            .min(Instant::compareTo);
+  }
 
-    /** When the view falls behind, unless heartbeats arrive. */
-    public Optional<Instant> nextExpiry() {
-        return startedAt == null
-                ? Optional.empty()
-                : sites.values().stream()
-                        .flatMap(site -> site.nextExpiry().stream())
-                        .min(Instant::compareTo);
-    }
+  /** The ids of the sites on which the view is behind. */
+  public List<String> sitesInDoubt(Instant now) {
+    return sites.values().stream()
+        .filter(site -> site.nextExpiry().filter(now::isAfter).isPresent())
+        .map(ReadPosition::siteId)
+        .toList();
+  }
 
-    /** The ids of the sites on which the view is behind. */
-    public List<String> sitesInDoubt(Instant now) {
-        return sites.values().stream()
-                .filter(site -> site.nextExpiry().filter(now::isAfter).isPresent())
-                .map(ReadPosition::siteId)
-                .toList();
+  /** For how long the control plane has been behind or late since a time. */
+  public Duration lostSince(Instant start, Instant now) {
+    count(now);
+    Duration sum = Duration.ZERO;
+    for (Period period : lost) {
+      if (!period.until().isAfter(start)) {
+        break;
+      }
+      sum = sum.plus(Duration.between(later(start, period.from()), period.until()));
     }
+    return sum;
+  }
 
-    /** For how long the control plane has been behind or late since a time. */
-    public Duration lostSince(Instant start, Instant now) {
-        count(now);
-        Duration sum = Duration.ZERO;
-        for (Period period : lost) {
-            if (!period.until().isAfter(start)) {
-                break;
-            }
-            sum = sum.plus(Duration.between(later(start, period.from()), period.until()));
-        }
-        return sum;
-    }
+  public void onHeartbeats(RoutedBeats heartbeats, Instant now) {
+    change(
+        now,
+        () -> {
+          ReadPosition site = sites.get(heartbeats.cluster());
+          if (site == null || !site.siteId().equals(heartbeats.siteId())) {
+            site = new ReadPosition(heartbeats.siteId());
+            sites.put(heartbeats.cluster(), site);
+          }
+          site.onHeartbeats(heartbeats);
+        });
+  }
 
-    public void onHeartbeats(RoutedBeats heartbeats, Instant now) {
-        change(
-                now,
-                () -> {
-                    ReadPosition site = sites.get(heartbeats.cluster());
-                    if (site == null || !site.siteId().equals(heartbeats.siteId())) {
-                        site = new ReadPosition(heartbeats.siteId());
-                        sites.put(heartbeats.cluster(), site);
-                    }
-                    site.onHeartbeats(heartbeats);
-                });
-    }
+  /** Kafka has named the end offset of a site's topic. */
+  public void endsAt(String siteId, long offset, Instant askedAt, Instant now) {
+    change(siteId, now, site -> site.endsAt(offset, askedAt, now));
+  }
 
-    /** Kafka has named the end offset of a site's topic. */
-    public void endsAt(String siteId, long offset, Instant askedAt, Instant now) {
-        change(siteId, now, site -> site.endsAt(offset, askedAt, now));
-    }
+  /** A site's topic is unavailable, so catching up cannot produce its heartbeats. */
+  public void unavailable(String siteId, Instant now) {
+    change(siteId, now, site -> site.readUntil(now));
+  }
 
-    /** A site's topic is unavailable, so catching up cannot produce its heartbeats. */
-    public void unavailable(String siteId, Instant now) {
-        change(siteId, now, site -> site.readUntil(now));
-    }
+  public void factRead(long offset, Instant appendedAt, Instant now) {
+    nextFact = offset + 1;
+    finished(appendedAt, now);
+  }
 
-    public void factRead(long offset, Instant appendedAt, Instant now) {
-        nextFact = offset + 1;
-        finished(appendedAt, now);
-    }
+  /** Whether all facts before this offset of their topic are in the view. */
+  public boolean hasFactsUntil(long offset) {
+    return nextFact >= offset;
+  }
 
-    /** Whether all facts before this offset of their topic are in the view. */
-    public boolean hasFactsUntil(long offset) {
-        return nextFact >= offset;
-    }
+  /** Counts the time by which the control plane was late in finishing some work. */
+  public void finished(Instant begun, Instant now) {
+    add(Freshness.PROOF.until(begun), now);
+  }
 
-    /** Counts the time by which the control plane was late in finishing some work. */
-    public void finished(Instant begun, Instant now) {
-        add(Freshness.PROOF.until(begun), now);
-    }
+  private void change(String siteId, Instant now, Consumer<ReadPosition> change) {
+    change(
+        now, () -> sites.values().stream().filter(s -> s.siteId().equals(siteId)).forEach(change));
+  }
 
-    private void change(String siteId, Instant now, Consumer<ReadPosition> change) {
-        change(
-                now,
-                () ->
-                        sites.values().stream()
-                                .filter(s -> s.siteId().equals(siteId))
-                                .forEach(change));
+  private void change(Instant now, Runnable change) {
+    boolean wasBehind = isBehind(now);
+    count(now);
+    change.run();
+    if (wasBehind && !isBehind(now)) {
+      caughtUp.run();
     }
+  }
 
-    private void change(Instant now, Runnable change) {
-        boolean wasBehind = isBehind(now);
-        count(now);
-        change.run();
-        if (wasBehind && !isBehind(now)) {
-            caughtUp.run();
-        }
-    }
+  private void count(Instant now) {
+    add(knownAt(now), now);
+  }
 
-    private void count(Instant now) {
-        add(knownAt(now), now);
+  private void add(Instant since, Instant now) {
+    if (startedAt == null || !later(since, startedAt).isBefore(now)) {
+      return;
     }
+    Instant from = later(since, startedAt);
+    while (!lost.isEmpty() && !lost.getFirst().until().isBefore(from)) {
+      Instant earlier = lost.removeFirst().from();
+      from = earlier.isBefore(from) ? earlier : from;
+    }
+    lost.addFirst(new Period(from, now));
+    if (lost.size() > MAX_PERIODS) {
+      lost.removeLast();
+    }
+  }
 
-    private void add(Instant since, Instant now) {
-        if (startedAt == null || !later(since, startedAt).isBefore(now)) {
-            return;
-        }
-        Instant from = later(since, startedAt);
-        while (!lost.isEmpty() && !lost.getFirst().until().isBefore(from)) {
-            Instant earlier = lost.removeFirst().from();
-            from = earlier.isBefore(from) ? earlier : from;
-        }
-        lost.addFirst(new Period(from, now));
-        if (lost.size() > MAX_PERIODS) {
-            lost.removeLast();
-        }
-    }
-
-    private static Instant later(Instant one, Instant other) {
-        return one.isAfter(other) ? one : other;
-    }
+  private static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
 }

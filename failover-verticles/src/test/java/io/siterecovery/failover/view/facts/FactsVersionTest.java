@@ -15,23 +15,23 @@ import org.junit.jupiter.api.Test;
 /** Cached observations are valid while the version of the facts stays the same. */
 class FactsVersionTest {
 
-    private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
+  private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
-    @Test
-    void the_facts_version_follows_objects_and_reachability_but_not_heartbeats() {
-        TenantView view = new TenantView(_ -> {});
-        FactKey site = FactKey.reachability("cluster1");
-        view.apply(site, new ReachabilityFact(true, false, NOON, "site", ""));
-        long first = view.factsVersion();
-        view.apply(site, new ReachabilityFact(true, true, NOON, "site", ""));
-        view.applyHeartbeats(new RoutedBeats("cluster1", "site", Map.of()));
-        assertThat(view.factsVersion()).isEqualTo(first);
+  @Test
+  void the_facts_version_follows_objects_and_reachability_but_not_heartbeats() {
+    TenantView view = new TenantView(_ -> {});
+    FactKey site = FactKey.reachability("cluster1");
+    view.apply(site, new ReachabilityFact(true, false, NOON, "site", ""));
+    long first = view.factsVersion();
+    view.apply(site, new ReachabilityFact(true, true, NOON, "site", ""));
+    view.applyHeartbeats(new RoutedBeats("cluster1", "site", Map.of()));
+    assertThat(view.factsVersion()).isEqualTo(first);
 
-        view.apply(site, new ReachabilityFact(false, true, NOON, "site", ""));
-        view.applyDrbd("cluster1", "n1", "r0", null);
-        view.apply(
-                new FactKey("cluster1", ResourceKind.SECRET.qualified(), "shop", "s"),
-                new ConfigurationFact(new ObjectMeta("u", "1", 1, NOON, null, Map.of())));
-        assertThat(view.factsVersion()).isEqualTo(first + 3);
-    }
+    view.apply(site, new ReachabilityFact(false, true, NOON, "site", ""));
+    view.applyDrbd("cluster1", "n1", "r0", null);
+    view.apply(
+        new FactKey("cluster1", ResourceKind.SECRET.qualified(), "shop", "s"),
+        new ConfigurationFact(new ObjectMeta("u", "1", 1, NOON, null, Map.of())));
+    assertThat(view.factsVersion()).isEqualTo(first + 3);
+  }
 }

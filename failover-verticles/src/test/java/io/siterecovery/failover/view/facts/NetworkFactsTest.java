@@ -17,28 +17,25 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NetworkFactsTest {
-    private final List<Change> changes = new ArrayList<>();
-    private final TenantView view = new TenantView(changes::add);
+  private final List<Change> changes = new ArrayList<>();
+  private final TenantView view = new TenantView(changes::add);
 
-    @Test
-    void a_secret_concerns_the_groups_of_its_namespace_only_if_a_route_names_it() {
-        ObjectNode ingress = JsonNodeFactory.instance.objectNode();
-        ingress.putObject("spec").putArray("tls").addObject().put("secretName", "tls");
-        view.network()
-                .put(
-                        new ClusterId("west"),
-                        new ObjectRef(ResourceKind.INGRESS, "shop", "web"),
-                        ingress);
+  @Test
+  void a_secret_concerns_the_groups_of_its_namespace_only_if_a_route_names_it() {
+    ObjectNode ingress = JsonNodeFactory.instance.objectNode();
+    ingress.putObject("spec").putArray("tls").addObject().put("secretName", "tls");
+    view.network()
+        .put(new ClusterId("west"), new ObjectRef(ResourceKind.INGRESS, "shop", "web"), ingress);
 
-        change("other");
-        assertThat(changes).doesNotContain(new Change.Namespace("shop"));
-        change("tls");
-        assertThat(changes).contains(new Change.Namespace("shop"));
-    }
+    change("other");
+    assertThat(changes).doesNotContain(new Change.Namespace("shop"));
+    change("tls");
+    assertThat(changes).contains(new Change.Namespace("shop"));
+  }
 
-    private void change(String secret) {
-        view.replace(
-                new FactKey("east", ResourceKind.SECRET.qualified(), "shop", secret),
-                new ConfigurationFact(new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of())));
-    }
+  private void change(String secret) {
+    view.replace(
+        new FactKey("east", ResourceKind.SECRET.qualified(), "shop", secret),
+        new ConfigurationFact(new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of())));
+  }
 }

@@ -12,98 +12,98 @@ import org.junit.jupiter.api.Test;
 
 /** Times are in seconds. A heartbeat expires after three. */
 class ViewLagTest {
-    private final Map<String, RoutedBeat> heartbeats = new HashMap<>();
-    private int catchUps;
-    private final ViewLag lag = new ViewLag(() -> catchUps++);
+  private final Map<String, RoutedBeat> heartbeats = new HashMap<>();
+  private int catchUps;
+  private final ViewLag lag = new ViewLag(() -> catchUps++);
 
-    @BeforeEach
-    void start() {
-        lag.start(at(0));
-        hear("a", 10, 0, 0);
-    }
+  @BeforeEach
+  void start() {
+    lag.start(at(0));
+    hear("a", 10, 0, 0);
+  }
 
-    @Test
-    void a_heartbeat_expires_once_the_topic_has_nothing_after_it() {
-        assertThat(lag.isBehind(at(3))).isFalse();
-        assertThat(lag.knownAt(at(5))).isEqualTo(at(3));
-        assertThat(lag.sitesInDoubt(at(5))).containsExactly("id");
+  @Test
+  void a_heartbeat_expires_once_the_topic_has_nothing_after_it() {
+    assertThat(lag.isBehind(at(3))).isFalse();
+    assertThat(lag.knownAt(at(5))).isEqualTo(at(3));
+    assertThat(lag.sitesInDoubt(at(5))).containsExactly("id");
 
-        lag.endsAt("id", 11, at(4), at(5));
+    lag.endsAt("id", 11, at(4), at(5));
 
-        assertThat(catchUps).isOne();
-        assertThat(lag.sitesInDoubt(at(1_000_000))).isEmpty();
-        assertThat(lag.lostSince(at(0), at(1_000_000))).hasSeconds(2);
-    }
+    assertThat(catchUps).isOne();
+    assertThat(lag.sitesInDoubt(at(1_000_000))).isEmpty();
+    assertThat(lag.lostSince(at(0), at(1_000_000))).hasSeconds(2);
+  }
 
-    @Test
-    void a_topic_that_grows_keeps_the_view_behind_until_it_has_a_current_heartbeat() {
-        lag.endsAt("id", 15, at(4), at(4));
-        lag.endsAt("id", 20, at(9), at(9));
-        assertThat(lag.isBrieflyBehind(at(12))).isTrue();
-        hear("a", 13, 3, 12);
-        assertThat(lag.knownAt(at(13))).isEqualTo(at(6));
-        assertThat(lag.isOverloaded(at(13))).isTrue();
-        assertThat(catchUps).isZero();
+  @Test
+  void a_topic_that_grows_keeps_the_view_behind_until_it_has_a_current_heartbeat() {
+    lag.endsAt("id", 15, at(4), at(4));
+    lag.endsAt("id", 20, at(9), at(9));
+    assertThat(lag.isBrieflyBehind(at(12))).isTrue();
+    hear("a", 13, 3, 12);
+    assertThat(lag.knownAt(at(13))).isEqualTo(at(6));
+    assertThat(lag.isOverloaded(at(13))).isTrue();
+    assertThat(catchUps).isZero();
 
-        hear("a", 30, 20, 20);
+    hear("a", 30, 20, 20);
 
-        assertThat(catchUps).isOne();
-        assertThat(lag.lostSince(at(0), at(22))).hasSeconds(17);
-        assertThat(lag.lostSince(at(15), at(22))).hasSeconds(5);
-        assertThat(lag.lostSince(at(21), at(22))).isZero();
-    }
+    assertThat(catchUps).isOne();
+    assertThat(lag.lostSince(at(0), at(22))).hasSeconds(17);
+    assertThat(lag.lostSince(at(15), at(22))).hasSeconds(5);
+    assertThat(lag.lostSince(at(21), at(22))).isZero();
+  }
 
-    @Test
-    void a_site_whose_last_record_is_no_heartbeat_is_unreachable_when_its_topic_stops_growing() {
-        lag.endsAt("id", 12, at(4), at(4));
-        lag.endsAt("id", 12, at(7), at(7));
-        assertThat(lag.isBehind(at(7))).isTrue();
+  @Test
+  void a_site_whose_last_record_is_no_heartbeat_is_unreachable_when_its_topic_stops_growing() {
+    lag.endsAt("id", 12, at(4), at(4));
+    lag.endsAt("id", 12, at(7), at(7));
+    assertThat(lag.isBehind(at(7))).isTrue();
 
-        lag.endsAt("id", 12, at(8), at(8));
-        assertThat(lag.isBehind(at(8))).isFalse();
-    }
+    lag.endsAt("id", 12, at(8), at(8));
+    assertThat(lag.isBehind(at(8))).isFalse();
+  }
 
-    @Test
-    void a_later_heartbeat_of_another_node_shows_that_one_is_unreachable() {
-        hear("b", 11, 2, 2);
-        assertThat(lag.isBehind(at(4))).isTrue();
+  @Test
+  void a_later_heartbeat_of_another_node_shows_that_one_is_unreachable() {
+    hear("b", 11, 2, 2);
+    assertThat(lag.isBehind(at(4))).isTrue();
 
-        hear("b", 13, 4, 4);
-        assertThat(lag.isBehind(at(7))).isFalse();
-    }
+    hear("b", 13, 4, 4);
+    assertThat(lag.isBehind(at(7))).isFalse();
+  }
 
-    @Test
-    void a_broker_clock_that_is_slow_is_not_taken_for_lag() {
-        hear("a", 11, 1, 61);
-        lag.endsAt("id", 13, at(61), at(61));
-        hear("a", 12, 2, 62);
+  @Test
+  void a_broker_clock_that_is_slow_is_not_taken_for_lag() {
+    hear("a", 11, 1, 61);
+    lag.endsAt("id", 13, at(61), at(61));
+    hear("a", 12, 2, 62);
 
-        assertThat(lag.isBehind(at(62))).isFalse();
-    }
+    assertThat(lag.isBehind(at(62))).isFalse();
+  }
 
-    @Test
-    void late_facts_count_once_however_many_there_are() {
-        lag.unavailable("id", at(4));
-        lag.finished(at(10), at(12));
-        lag.finished(at(20), at(30));
-        lag.finished(at(21), at(31));
+  @Test
+  void late_facts_count_once_however_many_there_are() {
+    lag.unavailable("id", at(4));
+    lag.finished(at(10), at(12));
+    lag.finished(at(20), at(30));
+    lag.finished(at(21), at(31));
 
-        assertThat(lag.lostSince(at(5), at(40))).hasSeconds(8);
-    }
+    assertThat(lag.lostSince(at(5), at(40))).hasSeconds(8);
+  }
 
-    @Test
-    void records_from_before_the_start_cost_no_time() {
-        lag.finished(at(-500), at(1));
+  @Test
+  void records_from_before_the_start_cost_no_time() {
+    lag.finished(at(-500), at(1));
 
-        assertThat(lag.lostSince(at(-600), at(2))).hasSeconds(1);
-    }
+    assertThat(lag.lostSince(at(-600), at(2))).hasSeconds(1);
+  }
 
-    private void hear(String node, long offset, int appendedAt, int now) {
-        heartbeats.put(node, new RoutedBeat(offset, at(appendedAt), "run", 1, true, null));
-        lag.onHeartbeats(new RoutedBeats("west", "id", heartbeats), at(now));
-    }
+  private void hear(String node, long offset, int appendedAt, int now) {
+    heartbeats.put(node, new RoutedBeat(offset, at(appendedAt), "run", 1, true, null));
+    lag.onHeartbeats(new RoutedBeats("west", "id", heartbeats), at(now));
+  }
 
-    private static Instant at(int seconds) {
-        return Instant.parse("2026-01-01T00:00:00Z").plusSeconds(seconds);
-    }
+  private static Instant at(int seconds) {
+    return Instant.parse("2026-01-01T00:00:00Z").plusSeconds(seconds);
+  }
 }

@@ -17,45 +17,42 @@ import java.util.function.Supplier;
  * @param progress receives the state of the resync
  */
 record ResyncWait(
-        Site site, Group group, Supplier<Optional<Duration>> timeLeft, Consumer<String> progress) {
+    Site site, Group group, Supplier<Optional<Duration>> timeLeft, Consumer<String> progress) {
 
-    /** How long DRBD may take to connect before a resync, or to untaint its nodes after one. */
-    private static final Duration SETTLE = Duration.ofSeconds(20);
+  /** How long DRBD may take to connect before a resync, or to untaint its nodes after one. */
+  private static final Duration SETTLE = Duration.ofSeconds(20);
 
-    /** Returns when another dry run may succeed, or on timeout. */
-    void await() {
-        boolean resyncing = true;
-        while (resyncing) {
-            if (until(now -> !now.isResyncing(), timeLeft.get()).isEmpty()) {
-                return;
-            }
-            Duration settle =
-                    timeLeft.get().filter(left -> left.compareTo(SETTLE) < 0).orElse(SETTLE);
-            resyncing =
-                    until(ResyncWait::hasSettled, Optional.of(settle))
-                            .filter(Group::isResyncing)
-                            .isPresent();
-        }
+  /** Returns when another dry run may succeed, or on timeout. */
+  void await() {
+    boolean resyncing = true;
+    while (resyncing) {
+      if (until(now -> !now.isResyncing(), timeLeft.get()).isEmpty()) {
+        return;
+      }
+      Duration settle = timeLeft.get().filter(left -> left.compareTo(SETTLE) < 0).orElse(SETTLE);
+      resyncing =
+          until(ResyncWait::hasSettled, Optional.of(settle)).filter(Group::isResyncing).isPresent();
     }
+  }
 
-    private static boolean hasSettled(Group now) {
-        return now.isReady()
-                || now.readiness().equals("TaintsNotChecked")
-                || now.isResyncing()
-                || now.hasDiverged();
-    }
+  private static boolean hasSettled(Group now) {
+    return now.isReady()
+        || now.readiness().equals("TaintsNotChecked")
+        || now.isResyncing()
+        || now.hasDiverged();
+  }
 
-    private Optional<Group> until(Predicate<Group> wanted, Optional<Duration> timeout) {
-        return new ObjectWatch(
-                        site.api(), ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
-                .until(
-                        json -> {
-                            Group now = new Group(site.name(), json);
-                            progress.accept(now.message(Group.READY));
-                            return wanted.test(now);
-                        },
-                        progress,
-                        timeout.orElse(null))
-                .map(json -> new Group(site.name(), json));
-    }
+  private Optional<Group> until(Predicate<Group> wanted, Optional<Duration> timeout) {
+    return new ObjectWatch(
+            site.api(), ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+        .until(
+            json -> {
+              Group now = new Group(site.name(), json);
+              progress.accept(now.message(Group.READY));
+              return wanted.test(now);
+            },
+            progress,
+            timeout.orElse(null))
+        .map(json -> new Group(site.name(), json));
+  }
 }

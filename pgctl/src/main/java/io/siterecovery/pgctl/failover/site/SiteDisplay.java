@@ -20,85 +20,75 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class SiteDisplay implements AutoCloseable {
 
-    final FailoverOptions options;
-    final ProgressPrinter printer;
-    final CommandPrompt prompt;
-    private final Terminal terminal;
-    private final int groups;
-    private final Set<String> ended = ConcurrentHashMap.newKeySet();
+  final FailoverOptions options;
+  final ProgressPrinter printer;
+  final CommandPrompt prompt;
+  private final Terminal terminal;
+  private final int groups;
+  private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
-    SiteDisplay(FailoverOptions options, int groups) {
-        this.options = options;
-        this.groups = groups;
-        this.terminal = options.clusters.terminal();
-        this.printer = new ProgressPrinter(terminal, "0 of %d groups finished".formatted(groups));
-        this.prompt = new CommandPrompt(printer);
-    }
+  SiteDisplay(FailoverOptions options, int groups) {
+    this.options = options;
+    this.groups = groups;
+    this.terminal = options.clusters.terminal();
+    this.printer = new ProgressPrinter(terminal, "0 of %d groups finished".formatted(groups));
+    this.prompt = new CommandPrompt(printer);
+  }
 
-    @Override
-    public void close() {
-        printer.close();
-    }
+  @Override
+  public void close() {
+    printer.close();
+  }
 
-    void groupEnded(Group group) {
-        ended.add(group.id());
-        printer.update("%d of %d groups finished".formatted(ended.size(), groups));
-    }
+  void groupEnded(Group group) {
+    ended.add(group.id());
+    printer.update("%d of %d groups finished".formatted(ended.size(), groups));
+  }
 
-    /** Reports a Failover that has ended. */
-    GroupResult ended(GroupPreview preview, FailoverStatus end) {
-        GroupResult result = GroupResult.ended(preview, end);
-        report(preview, result, end);
-        return result;
-    }
+  /** Reports a Failover that has ended. */
+  GroupResult ended(GroupPreview preview, FailoverStatus end) {
+    GroupResult result = GroupResult.ended(preview, end);
+    report(preview, result, end);
+    return result;
+  }
 
-    private void report(GroupPreview preview, GroupResult result, FailoverStatus end) {
-        String group = preview.group().id();
-        if (!Outcome.isCompleted(end)) {
-            terminal.failure(group + ": " + FailoverSummary.plain(end));
-            return;
-        }
-        String details =
-                " ("
-                        + printer.elapsed().toSeconds()
-                        + " s)"
-                        + (end.dataLoss() == null ? "" : ". " + DataLossText.sentence(end));
-        if (result.isComplete()) {
-            terminal.success(
-                    group
-                            + (result.count(State.RUNNING) == 0
-                                    ? " is powered off on "
-                                    : " is running on ")
-                            + end.targetCluster()
-                            + details);
-            return;
-        }
-        terminal.warning(
-                "%s: %d of %d VMs are on %s%s"
-                        .formatted(
-                                group,
-                                result.arrived(),
-                                result.vms().size(),
-                                end.targetCluster(),
-                                details));
-        // The preview has already explained the other VMs.
-        Outcome.notRecovered(end).stream()
-                .filter(
-                        vm ->
-                                preview.vms().stream()
-                                        .noneMatch(
-                                                one ->
-                                                        one.name().equals(vm.name())
-                                                                && !one.why().isEmpty()))
-                .forEach(vm -> FailoverSummary.printNotRecovered(terminal, vm));
+  private void report(GroupPreview preview, GroupResult result, FailoverStatus end) {
+    String group = preview.group().id();
+    if (!Outcome.isCompleted(end)) {
+      terminal.failure(group + ": " + FailoverSummary.plain(end));
+      return;
     }
+    String details =
+        " ("
+            + printer.elapsed().toSeconds()
+            + " s)"
+            + (end.dataLoss() == null ? "" : ". " + DataLossText.sentence(end));
+    if (result.isComplete()) {
+      terminal.success(
+          group
+              + (result.count(State.RUNNING) == 0 ? " is powered off on " : " is running on ")
+              + end.targetCluster()
+              + details);
+      return;
+    }
+    terminal.warning(
+        "%s: %d of %d VMs are on %s%s"
+            .formatted(group, result.arrived(), result.vms().size(), end.targetCluster(), details));
+    // The preview has already explained the other VMs.
+    Outcome.notRecovered(end).stream()
+        .filter(
+            vm ->
+                preview.vms().stream()
+                    .noneMatch(one -> one.name().equals(vm.name()) && !one.why().isEmpty()))
+        .forEach(vm -> FailoverSummary.printNotRecovered(terminal, vm));
+  }
 
-    Optional<Duration> timeLeft() {
-        return Optional.ofNullable(options.timeout)
-                .map(seconds -> Duration.ofSeconds(seconds).minus(printer.elapsed()));
-    }
+  Optional<Duration> timeLeft() {
+    return Optional.ofNullable(options.timeout)
+        .map(seconds -> Duration.ofSeconds(seconds).minus(printer.elapsed()));
+  }
 
-    boolean isTimeUp() {
-        return timeLeft().filter(left -> !left.isPositive()).isPresent();
-    }
+  boolean isTimeUp() {
+    return timeLeft().filter(left -> !left.isPositive()).isPresent();
+  }
 }

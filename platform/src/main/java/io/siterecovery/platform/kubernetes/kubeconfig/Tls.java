@@ -13,34 +13,34 @@ import org.jspecify.annotations.Nullable;
  */
 public record Tls(List<KeyManager> keyManagers, List<TrustManager> trustManagers) {
 
-    /**
-     * Creates the managers.
-     *
-     * @throws GeneralSecurityException if a certificate or a key is not readable
-     */
-    public static Tls of(Kubeconfig kubeconfig) throws GeneralSecurityException {
-        return of(kubeconfig.certificateAuthority(), kubeconfig.credential());
-    }
+  /**
+   * Creates the managers.
+   *
+   * @throws GeneralSecurityException if a certificate or a key is not readable
+   */
+  public static Tls of(Kubeconfig kubeconfig) throws GeneralSecurityException {
+    return of(kubeconfig.certificateAuthority(), kubeconfig.credential());
+  }
 
-    /**
-     * Creates the managers for a server that has no kubeconfig.
-     *
-     * @param authority PEM; empty: the authorities that the JDK trusts
-     */
-    public static Tls of(String authority, Kubeconfig.@Nullable Credential credential)
-            throws GeneralSecurityException {
+  /**
+   * Creates the managers for a server that has no kubeconfig.
+   *
+   * @param authority PEM; empty: the authorities that the JDK trusts
+   */
+  public static Tls of(String authority, Kubeconfig.@Nullable Credential credential)
+      throws GeneralSecurityException {
 
-        return new Tls(
-                credential == null ? List.of() : keyManagers(credential),
-                List.of(Pem.trustManagers(authority.isEmpty() ? null : authority)));
-    }
+    return new Tls(
+        credential == null ? List.of() : keyManagers(credential),
+        List.of(Pem.trustManagers(authority.isEmpty() ? null : authority)));
+  }
 
-    private static List<KeyManager> keyManagers(Kubeconfig.Credential credential)
-            throws GeneralSecurityException {
-        return switch (credential) {
-            case Kubeconfig.Credential.Token _, Kubeconfig.Credential.TokenFile _ -> List.of();
-            case Kubeconfig.Credential.ClientCertificate(String certificate, var key, var _) ->
-                    List.of(Pem.keyManagers(certificate, key.text()));
-        };
-    }
+  private static List<KeyManager> keyManagers(Kubeconfig.Credential credential)
+      throws GeneralSecurityException {
+    return switch (credential) {
+      case Kubeconfig.Credential.Token _, Kubeconfig.Credential.TokenFile _ -> List.of();
+      case Kubeconfig.Credential.ClientCertificate(String certificate, var key, var _) ->
+          List.of(Pem.keyManagers(certificate, key.text()));
+    };
+  }
 }

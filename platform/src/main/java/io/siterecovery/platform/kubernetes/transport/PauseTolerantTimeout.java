@@ -12,24 +12,24 @@ import java.util.concurrent.TimeoutException;
  */
 final class PauseTolerantTimeout {
 
-    private static final int PARTS = 3;
+  private static final int PARTS = 3;
 
-    private PauseTolerantTimeout() {}
+  private PauseTolerantTimeout() {}
 
-    static <T> CompletableFuture<T> of(Duration within, CompletableFuture<T> result) {
-        startTimer(
-                result,
-                PARTS,
-                CompletableFuture.delayedExecutor(
-                        within.toMillis() / PARTS, TimeUnit.MILLISECONDS, Runnable::run));
-        return result;
+  static <T> CompletableFuture<T> of(Duration within, CompletableFuture<T> result) {
+    startTimer(
+        result,
+        PARTS,
+        CompletableFuture.delayedExecutor(
+            within.toMillis() / PARTS, TimeUnit.MILLISECONDS, Runnable::run));
+    return result;
+  }
+
+  static void startTimer(CompletableFuture<?> result, int remaining, Executor timer) {
+    if (remaining == 0) {
+      result.completeExceptionally(new TimeoutException());
+    } else if (!result.isDone()) {
+      timer.execute(() -> startTimer(result, remaining - 1, timer));
     }
-
-    static void startTimer(CompletableFuture<?> result, int remaining, Executor timer) {
-        if (remaining == 0) {
-            result.completeExceptionally(new TimeoutException());
-        } else if (!result.isDone()) {
-            timer.execute(() -> startTimer(result, remaining - 1, timer));
-        }
-    }
+  }
 }

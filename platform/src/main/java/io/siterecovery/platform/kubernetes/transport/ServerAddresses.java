@@ -22,68 +22,69 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerAddresses {
 
-    /** Each address may take the whole connect timeout. */
-    private static final int MAX_ADDRESSES = 4;
+  /** Each address may take the whole connect timeout. */
+  private static final int MAX_ADDRESSES = 4;
 
-    private final String host;
-    private final int port;
-    private final @Nullable AddressRules rules;
-    private volatile @Nullable SocketAddress last;
+  private final String host;
+  private final int port;
+  private final @Nullable AddressRules rules;
+  private volatile @Nullable SocketAddress last;
 
-    ServerAddresses(URI server, @Nullable AddressRules rules) {
-        this(server.getHost(), OurAddresses.port(server), rules);
-    }
+  ServerAddresses(URI server, @Nullable AddressRules rules) {
+    this(server.getHost(), OurAddresses.port(server), rules);
+  }
 
-    ServerAddresses(String host, int port, @Nullable AddressRules rules) {
-        this.host = host;
-        this.port = port;
-        this.rules = rules;
-    }
+  ServerAddresses(String host, int port, @Nullable AddressRules rules) {
+    this.host = host;
+    this.port = port;
+    this.rules = rules;
+  }
 
-    /** Looks the name up and checks each address. */
-    Future<List<SocketAddress>> lookUp(Context context) {
-        return Future.fromCompletionStage(
-                CompletableFuture.supplyAsync(this::checked, ApiConnection.EXECUTOR), context);
-    }
+  /** Looks the name up and checks each address. */
+  Future<List<SocketAddress>> lookUp(Context context) {
+    return Future.fromCompletionStage(
+        CompletableFuture.supplyAsync(this::checked, ApiConnection.EXECUTOR), context);
+  }
 
-    private List<SocketAddress> checked() {
-        try {
-            List<SocketAddress> found = new ArrayList<>();
-            for (InetAddress address : InetAddress.getAllByName(host)) {
-                if (rules != null) {
-                    rules.check(new InetSocketAddress(address, port));
-                }
-                found.add(literal(address.getHostAddress(), port));
-            }
-            SocketAddress first = last;
-            if (first != null && found.remove(first)) {
-                found.addFirst(first);
-            }
-            return found.subList(0, Math.min(found.size(), MAX_ADDRESSES));
-        } catch (UnknownHostException e) {
-            throw new CompletionException(e);
+  private List<SocketAddress> checked() {
+    try {
+      List<SocketAddress> found = new ArrayList<>();
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (rules != null) {
+          rules.check(new InetSocketAddress(address, port));
         }
+        found.add(literal(address.getHostAddress(), port));
+      }
+      SocketAddress first = last;
+      if (first != null && found.remove(first)) {
+        found.addFirst(first);
+      }
+      return found.subList(0, Math.min(found.size(), MAX_ADDRESSES));
+    } catch (UnknownHostException e) {
+      throw new CompletionException(e);
     }
+  }
 
-    /**
-     * The address as a literal, which Vert.x does not look up. It would look a name up again, and
-     * could connect to an address that was not checked.
-     */
-    static SocketAddress literal(String address, int port) {
-        String host = address.contains(":") ? "[" + address + "]" : address;
-        return SocketAddress.inetSocketAddress(port, host);
-    }
+  /**
+   * The address as a literal, which Vert.x does not look up. It would look a name up again, and
+   * could connect to an address that was not checked.
+   */
+  static SocketAddress literal(String address, int port) {
+    String host = address.contains(":") ? "[" + address + "]" : address;
+    return SocketAddress.inetSocketAddress(port, host);
+  }
 
-    /** Tries to connect to one address after the other. */
-    <T> Future<T> firstThatWorks(
-            List<SocketAddress> left, Function<SocketAddress, Future<T>> connect) {
-        SocketAddress next = left.getFirst();
-        return connect.apply(next)
-                .onSuccess(_ -> last = next)
-                .recover(
-                        failure ->
-                                left.size() == 1
-                                        ? Future.failedFuture(failure)
-                                        : firstThatWorks(left.subList(1, left.size()), connect));
-    }
+  /** Tries to connect to one address after the other. */
+  <T> Future<T> firstThatWorks(
+      List<SocketAddress> left, Function<SocketAddress, Future<T>> connect) {
+    SocketAddress next = left.getFirst();
+    return connect
+        .apply(next)
+        .onSuccess(_ -> last = next)
+        .recover(
+            failure ->
+                left.size() == 1
+                    ? Future.failedFuture(failure)
+                    : firstThatWorks(left.subList(1, left.size()), connect));
+  }
 }

@@ -32,115 +32,115 @@ import org.jspecify.annotations.Nullable;
 /** Sends HTTP/1.1 requests to a URL, each one once, and only to addresses that were checked. */
 public final class UrlClient implements ServiceClient {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Shorter than that of servers, so that no request meets a connection that is being closed. */
-    private static final int KEEP_ALIVE_SECONDS = 5;
+  /** Shorter than that of servers, so that no request meets a connection that is being closed. */
+  private static final int KEEP_ALIVE_SECONDS = 5;
 
-    /** Each open call has a connection. Calls that hang must not hold up the others. */
-    private static final int MAX_CONNECTIONS = 1_000;
+  /** Each open call has a connection. Calls that hang must not hold up the others. */
+  private static final int MAX_CONNECTIONS = 1_000;
 
-    private static final Duration MAX_SHUTDOWN = Duration.ofMinutes(3);
+  private static final Duration MAX_SHUTDOWN = Duration.ofMinutes(3);
 
-    private final Vertx vertx;
-    private final Context loop;
-    private final String host;
-    private final int port;
-    private final @Nullable SecretText token;
-    private final ServerAddresses addresses;
-    private final HttpClientAgent client;
+  private final Vertx vertx;
+  private final Context loop;
+  private final String host;
+  private final int port;
+  private final @Nullable SecretText token;
+  private final ServerAddresses addresses;
+  private final HttpClientAgent client;
 
-    public UrlClient(Vertx vertx, Endpoint endpoint, AddressRules rules) {
-        boolean tls = endpoint.url().getScheme().equals("https");
-        this.vertx = vertx;
-        this.loop = ((VertxInternal) vertx).createEventLoopContext();
-        this.host = endpoint.url().getHost();
-        this.port = endpoint.url().getPort() >= 0 ? endpoint.url().getPort() : tls ? 443 : 80;
-        this.token = endpoint.credential() == null ? null : endpoint.credential().bearer();
-        this.addresses = new ServerAddresses(host, port, rules);
-        HttpClientOptions options =
-                new HttpClientOptions()
-                        .setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
-                        .setKeepAliveTimeout(KEEP_ALIVE_SECONDS);
-        this.client =
-                vertx.createHttpClient(
-                        tls ? withTls(options, endpoint) : options,
-                        new PoolOptions().setHttp1MaxSize(MAX_CONNECTIONS));
+  public UrlClient(Vertx vertx, Endpoint endpoint, AddressRules rules) {
+    boolean tls = endpoint.url().getScheme().equals("https");
+    this.vertx = vertx;
+    this.loop = ((VertxInternal) vertx).createEventLoopContext();
+    this.host = endpoint.url().getHost();
+    this.port = endpoint.url().getPort() >= 0 ? endpoint.url().getPort() : tls ? 443 : 80;
+    this.token = endpoint.credential() == null ? null : endpoint.credential().bearer();
+    this.addresses = new ServerAddresses(host, port, rules);
+    HttpClientOptions options =
+        new HttpClientOptions()
+            .setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
+            .setKeepAliveTimeout(KEEP_ALIVE_SECONDS);
+    this.client =
+        vertx.createHttpClient(
+            tls ? withTls(options, endpoint) : options,
+            new PoolOptions().setHttp1MaxSize(MAX_CONNECTIONS));
+  }
+
+  private static HttpClientOptions withTls(HttpClientOptions options, Endpoint endpoint) {
+    Tls tls;
+    try {
+      tls = Tls.of(endpoint.certificateAuthority(), endpoint.credential());
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      // The cause may quote the key.
+      throw new KubernetesFailure(
+          KubernetesFailure.Reason.INVALID, 0, "a certificate or key is not valid PEM");
     }
-
-    private static HttpClientOptions withTls(HttpClientOptions options, Endpoint endpoint) {
-        Tls tls;
-        try {
-            tls = Tls.of(endpoint.certificateAuthority(), endpoint.credential());
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            // The cause may quote the key.
-            throw new KubernetesFailure(
-                    KubernetesFailure.Reason.INVALID, 0, "a certificate or key is not valid PEM");
-        }
-        options.setSsl(true)
-                .setForceSni(!endpoint.url().getHost().matches("[0-9.]+|\\[.*"))
-                .setTrustOptions(TrustOptions.wrap(tls.trustManagers().getFirst()));
-        if (!tls.keyManagers().isEmpty()) {
-            options.setKeyCertOptions(
-                    KeyCertOptions.wrap((X509KeyManager) tls.keyManagers().getFirst()));
-        }
-        return options;
+    options
+        .setSsl(true)
+        .setForceSni(!endpoint.url().getHost().matches("[0-9.]+|\\[.*"))
+        .setTrustOptions(TrustOptions.wrap(tls.trustManagers().getFirst()));
+    if (!tls.keyManagers().isEmpty()) {
+      options.setKeyCertOptions(KeyCertOptions.wrap((X509KeyManager) tls.keyManagers().getFirst()));
     }
+    return options;
+  }
 
-    @Override
-    public Future<ServiceAnswer> call(
-            String method, String path, @Nullable JsonNode body, Duration deadline) {
-        RequestOptions options =
-                new RequestOptions()
-                        .setMethod(HttpMethod.valueOf(method))
-                        .setHost(host)
-                        .setPort(port)
-                        .setURI(path)
-                        .putHeader(HttpHeaders.ACCEPT, "application/json")
-                        .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
-                        .putHeader(HttpHeaders.USER_AGENT, "site-recovery");
-        if (token != null) {
-            options.putHeader(HttpHeaders.AUTHORIZATION, "Bearer " + token.text());
-        }
-        String content = body == null ? "" : ApiConnection.text(body);
-        CompletableFuture<RawResponse> response = new CompletableFuture<>();
-        addresses
-                .lookUp(loop)
-                .compose(checked -> addresses.firstThatWorks(checked, next -> open(options, next)))
-                .compose(request -> RawResponse.to(request, content, response))
-                .onComplete(response::complete, response::completeExceptionally);
-        return Future.fromCompletionStage(
-                        response.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
-                                .thenApplyAsync(ApiResponses::ofService, ApiConnection.EXECUTOR),
-                        vertx.getOrCreateContext())
-                .recover(thrown -> Future.failedFuture(failure(thrown)));
+  @Override
+  public Future<ServiceAnswer> call(
+      String method, String path, @Nullable JsonNode body, Duration deadline) {
+    RequestOptions options =
+        new RequestOptions()
+            .setMethod(HttpMethod.valueOf(method))
+            .setHost(host)
+            .setPort(port)
+            .setURI(path)
+            .putHeader(HttpHeaders.ACCEPT, "application/json")
+            .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
+            .putHeader(HttpHeaders.USER_AGENT, "site-recovery");
+    if (token != null) {
+      options.putHeader(HttpHeaders.AUTHORIZATION, "Bearer " + token.text());
     }
+    String content = body == null ? "" : ApiConnection.text(body);
+    CompletableFuture<RawResponse> response = new CompletableFuture<>();
+    addresses
+        .lookUp(loop)
+        .compose(checked -> addresses.firstThatWorks(checked, next -> open(options, next)))
+        .compose(request -> RawResponse.to(request, content, response))
+        .onComplete(response::complete, response::completeExceptionally);
+    return Future.fromCompletionStage(
+            response
+                .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApplyAsync(ApiResponses::ofService, ApiConnection.EXECUTOR),
+            vertx.getOrCreateContext())
+        .recover(thrown -> Future.failedFuture(failure(thrown)));
+  }
 
-    /** Callers wait for a server that is unreachable. That would not help with these faults. */
-    private static KubernetesFailure failure(Throwable thrown) {
-        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            if (cause instanceof AddressRules.Forbidden) {
-                return new KubernetesFailure(
-                        KubernetesFailure.Reason.FORBIDDEN, 0, "not sent: " + cause.getMessage());
-            }
-            if (cause instanceof CertificateException) {
-                return new KubernetesFailure(
-                        KubernetesFailure.Reason.FORBIDDEN,
-                        0,
-                        "the server's certificate is not trusted: %.300s"
-                                .formatted(cause.getMessage()));
-            }
-        }
-        return ApiResponses.ofThrown(thrown);
+  /** Callers wait for a server that is unreachable. That would not help with these faults. */
+  private static KubernetesFailure failure(Throwable thrown) {
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      if (cause instanceof AddressRules.Forbidden) {
+        return new KubernetesFailure(
+            KubernetesFailure.Reason.FORBIDDEN, 0, "not sent: " + cause.getMessage());
+      }
+      if (cause instanceof CertificateException) {
+        return new KubernetesFailure(
+            KubernetesFailure.Reason.FORBIDDEN,
+            0,
+            "the server's certificate is not trusted: %.300s".formatted(cause.getMessage()));
+      }
     }
+    return ApiResponses.ofThrown(thrown);
+  }
 
-    /** Connects to an address. Nothing is sent yet. */
-    private Future<HttpClientRequest> open(RequestOptions options, SocketAddress address) {
-        return client.request(new RequestOptions(options).setServer(address));
-    }
+  /** Connects to an address. Nothing is sent yet. */
+  private Future<HttpClientRequest> open(RequestOptions options, SocketAddress address) {
+    return client.request(new RequestOptions(options).setServer(address));
+  }
 
-    @Override
-    public void close() {
-        client.shutdown(MAX_SHUTDOWN.toSeconds(), TimeUnit.SECONDS);
-    }
+  @Override
+  public void close() {
+    client.shutdown(MAX_SHUTDOWN.toSeconds(), TimeUnit.SECONDS);
+  }
 }

@@ -12,32 +12,32 @@ import org.jspecify.annotations.Nullable;
  * @param before what is stored; null for a creation
  */
 public record Attributes(
-        Operation operation,
-        ApiResource resource,
-        String subresource,
-        String namespace,
-        String name,
-        @Nullable ObjectNode object,
-        @Nullable ObjectNode before,
-        User user,
-        boolean dryRun) {
-    /** The operation of a write; */
-    public enum Operation {
-        CREATE,
-        UPDATE,
-        DELETE
-    }
+    Operation operation,
+    ApiResource resource,
+    String subresource,
+    String namespace,
+    String name,
+    @Nullable ObjectNode object,
+    @Nullable ObjectNode before,
+    User user,
+    boolean dryRun) {
+  /** The operation of a write; */
+  public enum Operation {
+    CREATE,
+    UPDATE,
+    DELETE
+  }
 
-    /** The object to which label selectors apply first. */
-    ObjectNode subject() {
-        ObjectNode after = object;
-        ObjectNode old = before;
-        if (after != null) {
-            return after;
-        }
-        if (old != null) {
-            return old;
-        }
-        throw new IllegalStateException("a write without an object");
+  /** The object to which label selectors apply first. */
+  ObjectNode subject() {
+    ObjectNode after = object;
+    ObjectNode old = before;
+    if (after != null) {
+      return after;
     }
+    if (old != null) {
+      return old;
+    }
+    throw new IllegalStateException("a write without an object");
+  }
 }

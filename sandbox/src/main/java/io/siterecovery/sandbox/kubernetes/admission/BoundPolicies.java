@@ -15,45 +15,45 @@ import java.util.function.BiFunction;
  */
 final class BoundPolicies<T> {
 
-    private record Read<T>(long policiesAt, long bindingsAt, List<T> rules) {}
+  private record Read<T>(long policiesAt, long bindingsAt, List<T> rules) {}
 
-    private final ObjectStore store;
-    private final ObjectTable policies;
-    private final ObjectTable bindings;
-    private final BiFunction<ObjectNode, Binding, T> rule;
-    private volatile Read<T> last = new Read<>(-1, -1, List.of());
+  private final ObjectStore store;
+  private final ObjectTable policies;
+  private final ObjectTable bindings;
+  private final BiFunction<ObjectNode, Binding, T> rule;
+  private volatile Read<T> last = new Read<>(-1, -1, List.of());
 
-    BoundPolicies(
-            ObjectStore store,
-            ObjectTable policies,
-            ObjectTable bindings,
-            BiFunction<ObjectNode, Binding, T> rule) {
-        this.store = store;
-        this.policies = policies;
-        this.bindings = bindings;
-        this.rule = rule;
+  BoundPolicies(
+      ObjectStore store,
+      ObjectTable policies,
+      ObjectTable bindings,
+      BiFunction<ObjectNode, Binding, T> rule) {
+    this.store = store;
+    this.policies = policies;
+    this.bindings = bindings;
+    this.rule = rule;
+  }
+
+  List<T> current() {
+    Read<T> known = last;
+    long policiesAt = policies.lastChange();
+    long bindingsAt = bindings.lastChange();
+    if (known.policiesAt() != policiesAt || known.bindingsAt() != bindingsAt) {
+      known = new Read<>(policiesAt, bindingsAt, read());
+      last = known;
     }
+    return known.rules();
+  }
 
-    List<T> current() {
-        Read<T> known = last;
-        long policiesAt = policies.lastChange();
-        long bindingsAt = bindings.lastChange();
-        if (known.policiesAt() != policiesAt || known.bindingsAt() != bindingsAt) {
-            known = new Read<>(policiesAt, bindingsAt, read());
-            last = known;
-        }
-        return known.rules();
+  private List<T> read() {
+    List<T> rules = new ArrayList<>();
+    for (Stored stored : store.list(bindings, "").objects()) {
+      Binding binding = Binding.parse(stored.copy());
+      Stored policy = store.get(policies, "", binding.policyName());
+      if (policy != null) {
+        rules.add(rule.apply(policy.copy(), binding));
+      }
     }
-
-    private List<T> read() {
-        List<T> rules = new ArrayList<>();
-        for (Stored stored : store.list(bindings, "").objects()) {
-            Binding binding = Binding.parse(stored.copy());
-            Stored policy = store.get(policies, "", binding.policyName());
-            if (policy != null) {
-                rules.add(rule.apply(policy.copy(), binding));
-            }
-        }
-        return List.copyOf(rules);
-    }
+    return List.copyOf(rules);
+  }
 }

@@ -22,179 +22,175 @@ import org.jspecify.annotations.Nullable;
  * parameter apply from the next write on. On a real API server a new policy takes about a second.
  */
 public final class ValidatingPolicies {
-    private static final String GROUP = "admissionregistration.k8s.io";
+  private static final String GROUP = "admissionregistration.k8s.io";
 
-    private final ObjectStore store;
-    private final BoundPolicies<Rule> bound;
-    private final ObjectTable namespaces;
-    private final Supplier<ApiCatalog> catalog;
+  private final ObjectStore store;
+  private final BoundPolicies<Rule> bound;
+  private final ObjectTable namespaces;
+  private final Supplier<ApiCatalog> catalog;
 
-    private volatile @Nullable Parsed lastParam;
+  private volatile @Nullable Parsed lastParam;
 
-    private record Rule(Policy policy, Binding binding) {}
+  private record Rule(Policy policy, Binding binding) {}
 
-    private record Parsed(Stored of, ObjectNode tree) {}
+  private record Parsed(Stored of, ObjectNode tree) {}
 
-    public ValidatingPolicies(
-            ObjectStore store,
-            ObjectTable policies,
-            ObjectTable bindings,
-            ObjectTable namespaces,
-            Supplier<ApiCatalog> catalog) {
-        this.store = store;
-        this.bound =
-                new BoundPolicies<>(
-                        store,
-                        policies,
-                        bindings,
-                        (policy, binding) ->
-                                new Rule(Policy.parse(policy, new ArrayList<>()), binding));
-        this.namespaces = namespaces;
-        this.catalog = catalog;
+  public ValidatingPolicies(
+      ObjectStore store,
+      ObjectTable policies,
+      ObjectTable bindings,
+      ObjectTable namespaces,
+      Supplier<ApiCatalog> catalog) {
+    this.store = store;
+    this.bound =
+        new BoundPolicies<>(
+            store,
+            policies,
+            bindings,
+            (policy, binding) -> new Rule(Policy.parse(policy, new ArrayList<>()), binding));
+    this.namespaces = namespaces;
+    this.catalog = catalog;
+  }
+
+  /** Faults of a policy that is about to be stored. */
+  public static List<FieldError> faults(ObjectNode policy) {
+    List<FieldError> errors = new ArrayList<>();
+    Policy.parse(policy, errors);
+    return errors;
+  }
+
+  /** Refuses the write with an {@link ApiError}, or lets it pass with these warnings. */
+  public List<String> validate(Attributes write) {
+    List<Rule> rules = bound.current();
+    // Policies do not apply to admission policies, so that a wrong one can be repaired.
+    if (rules.isEmpty() || write.resource().group().equals(GROUP)) {
+      return List.of();
     }
-
-    /** Faults of a policy that is about to be stored. */
-    public static List<FieldError> faults(ObjectNode policy) {
-        List<FieldError> errors = new ArrayList<>();
-        Policy.parse(policy, errors);
-        return errors;
+    JsonNode namespaceObject = namespaceOf(write);
+    List<String> warnings = new ArrayList<>();
+    for (Rule rule : rules) {
+      if (rule.policy().match().matches(write, namespaceObject)
+          && rule.binding().match().matches(write, namespaceObject)) {
+        apply(rule, write, namespaceObject, warnings);
+      }
     }
+    return warnings;
+  }
 
-    /** Refuses the write with an {@link ApiError}, or lets it pass with these warnings. */
-    public List<String> validate(Attributes write) {
-        List<Rule> rules = bound.current();
-        // Policies do not apply to admission policies, so that a wrong one can be repaired.
-        if (rules.isEmpty() || write.resource().group().equals(GROUP)) {
-            return List.of();
-        }
-        JsonNode namespaceObject = namespaceOf(write);
-        List<String> warnings = new ArrayList<>();
-        for (Rule rule : rules) {
-            if (rule.policy().match().matches(write, namespaceObject)
-                    && rule.binding().match().matches(write, namespaceObject)) {
-                apply(rule, write, namespaceObject, warnings);
-            }
-        }
-        return warnings;
+  private void apply(Rule rule, Attributes write, JsonNode namespaceObject, List<String> warnings) {
+    for (Evaluation.Denial denial : denials(rule, write, namespaceObject)) {
+      String text =
+          "ValidatingAdmissionPolicy '"
+              + rule.policy().name()
+              + "' with binding '"
+              + rule.binding().name()
+              + "' denied request: "
+              + denial.message();
+      if (rule.binding().denies()) {
+        throw refusal(write, denial, text);
+      }
+      if (rule.binding().warns()) {
+        warnings.add(
+            "Validation failed for ValidatingAdmissionPolicy '"
+                + rule.policy().name()
+                + "' with binding '"
+                + rule.binding().name()
+                + "': "
+                + denial.message());
+      }
     }
+  }
 
-    private void apply(
-            Rule rule, Attributes write, JsonNode namespaceObject, List<String> warnings) {
-        for (Evaluation.Denial denial : denials(rule, write, namespaceObject)) {
-            String text =
-                    "ValidatingAdmissionPolicy '"
-                            + rule.policy().name()
-                            + "' with binding '"
-                            + rule.binding().name()
-                            + "' denied request: "
-                            + denial.message();
-            if (rule.binding().denies()) {
-                throw refusal(write, denial, text);
-            }
-            if (rule.binding().warns()) {
-                warnings.add(
-                        "Validation failed for ValidatingAdmissionPolicy '"
-                                + rule.policy().name()
-                                + "' with binding '"
-                                + rule.binding().name()
-                                + "': "
-                                + denial.message());
-            }
-        }
+  private List<Evaluation.Denial> denials(Rule rule, Attributes write, JsonNode namespaceObject) {
+    if (!rule.policy().hasParams()) {
+      return new Evaluation(rule.policy(), write, namespaceObject, null).run();
     }
+    List<ObjectNode> params = params(rule, write);
+    if (params == null) {
+      return misconfigured(
+          rule,
+          "failed to configure binding: failed to find resource referenced by paramKind: '"
+              + rule.policy().paramApiVersion()
+              + ", Kind="
+              + rule.policy().paramKind()
+              + "'");
+    }
+    if (params.isEmpty()) {
+      return rule.binding().allowsWithoutParam()
+          ? List.of()
+          : misconfigured(
+              rule,
+              "failed to configure binding: no params found for policy binding with"
+                  + " `Deny` parameterNotFoundAction");
+    }
+    List<Evaluation.Denial> all = new ArrayList<>();
+    for (ObjectNode param : params) {
+      all.addAll(new Evaluation(rule.policy(), write, namespaceObject, param).run());
+    }
+    return all;
+  }
 
-    private List<Evaluation.Denial> denials(Rule rule, Attributes write, JsonNode namespaceObject) {
-        if (!rule.policy().hasParams()) {
-            return new Evaluation(rule.policy(), write, namespaceObject, null).run();
-        }
-        List<ObjectNode> params = params(rule, write);
-        if (params == null) {
-            return misconfigured(
-                    rule,
-                    "failed to configure binding: failed to find resource referenced by paramKind: '"
-                            + rule.policy().paramApiVersion()
-                            + ", Kind="
-                            + rule.policy().paramKind()
-                            + "'");
-        }
-        if (params.isEmpty()) {
-            return rule.binding().allowsWithoutParam()
-                    ? List.of()
-                    : misconfigured(
-                            rule,
-                            "failed to configure binding: no params found for policy binding with"
-                                    + " `Deny` parameterNotFoundAction");
-        }
-        List<Evaluation.Denial> all = new ArrayList<>();
-        for (ObjectNode param : params) {
-            all.addAll(new Evaluation(rule.policy(), write, namespaceObject, param).run());
-        }
-        return all;
-    }
+  private static List<Evaluation.Denial> misconfigured(Rule rule, String why) {
+    return rule.policy().failsClosed() ? List.of(new Evaluation.Denial("Invalid", why)) : List.of();
+  }
 
-    private static List<Evaluation.Denial> misconfigured(Rule rule, String why) {
-        return rule.policy().failsClosed()
-                ? List.of(new Evaluation.Denial("Invalid", why))
-                : List.of();
+  /** The parameter objects of the binding; null if their kind does not exist. */
+  private @Nullable List<ObjectNode> params(Rule rule, Attributes write) {
+    ApiResource kind =
+        catalog.get().findKind(rule.policy().paramApiVersion(), rule.policy().paramKind());
+    if (kind == null) {
+      return null;
     }
+    JsonNode ref = rule.binding().paramRef();
+    String explicit = Json.text(ref, "namespace");
+    String namespace = kind.scope(explicit.isEmpty() ? write.namespace() : explicit);
+    ObjectTable table = store.table(kind.table(), kind.selectableFields());
+    List<ObjectNode> found = new ArrayList<>();
+    if (ref.has("name")) {
+      Stored param = store.get(table, namespace, Json.text(ref, "name"));
+      if (param != null) {
+        found.add(tree(param));
+      }
+    } else {
+      store.list(table, namespace).objects().stream()
+          .map(Stored::copy)
+          .filter(param -> Selector.selects(ref.path("selector"), param))
+          .forEach(found::add);
+    }
+    return found;
+  }
 
-    /** The parameter objects of the binding; null if their kind does not exist. */
-    private @Nullable List<ObjectNode> params(Rule rule, Attributes write) {
-        ApiResource kind =
-                catalog.get().findKind(rule.policy().paramApiVersion(), rule.policy().paramKind());
-        if (kind == null) {
-            return null;
-        }
-        JsonNode ref = rule.binding().paramRef();
-        String explicit = Json.text(ref, "namespace");
-        String namespace = kind.scope(explicit.isEmpty() ? write.namespace() : explicit);
-        ObjectTable table = store.table(kind.table(), kind.selectableFields());
-        List<ObjectNode> found = new ArrayList<>();
-        if (ref.has("name")) {
-            Stored param = store.get(table, namespace, Json.text(ref, "name"));
-            if (param != null) {
-                found.add(tree(param));
-            }
-        } else {
-            store.list(table, namespace).objects().stream()
-                    .map(Stored::copy)
-                    .filter(param -> Selector.selects(ref.path("selector"), param))
-                    .forEach(found::add);
-        }
-        return found;
+  /**
+   * A parameter as a tree that must not be changed. A real API server has it in an informer's
+   * cache; to parse a large one would take longer than the rest of a write.
+   */
+  private ObjectNode tree(Stored param) {
+    Parsed known = lastParam;
+    if (known == null || !known.of().json().equals(param.json())) {
+      known = new Parsed(param, param.copy());
+      lastParam = known;
     }
+    return known.tree();
+  }
 
-    /**
-     * A parameter as a tree that must not be changed. A real API server has it in an informer's
-     * cache; to parse a large one would take longer than the rest of a write.
-     */
-    private ObjectNode tree(Stored param) {
-        Parsed known = lastParam;
-        if (known == null || !known.of().json().equals(param.json())) {
-            known = new Parsed(param, param.copy());
-            lastParam = known;
-        }
-        return known.tree();
-    }
+  private static ApiError refusal(Attributes write, Evaluation.Denial denial, String text) {
+    String name = write.name().isEmpty() ? "Unknown" : write.name();
+    ApiError forbidden = ApiError.forbidden(write.resource(), name, text);
+    forbidden.details().putArray("causes").addObject().put("message", text);
+    return switch (denial.reason()) {
+      case "Forbidden" -> forbidden;
+      case "Unauthorized" -> forbidden.withReason(401, "Unauthorized");
+      case "RequestEntityTooLarge" -> forbidden.withReason(413, "RequestEntityTooLarge");
+      default -> forbidden.withReason(422, "Invalid");
+    };
+  }
 
-    private static ApiError refusal(Attributes write, Evaluation.Denial denial, String text) {
-        String name = write.name().isEmpty() ? "Unknown" : write.name();
-        ApiError forbidden = ApiError.forbidden(write.resource(), name, text);
-        forbidden.details().putArray("causes").addObject().put("message", text);
-        return switch (denial.reason()) {
-            case "Forbidden" -> forbidden;
-            case "Unauthorized" -> forbidden.withReason(401, "Unauthorized");
-            case "RequestEntityTooLarge" -> forbidden.withReason(413, "RequestEntityTooLarge");
-            default -> forbidden.withReason(422, "Invalid");
-        };
+  private JsonNode namespaceOf(Attributes write) {
+    if (write.resource().plural().equals("namespaces")) {
+      return write.subject();
     }
-
-    private JsonNode namespaceOf(Attributes write) {
-        if (write.resource().plural().equals("namespaces")) {
-            return write.subject();
-        }
-        Stored namespace =
-                write.namespace().isEmpty() ? null : store.get(namespaces, "", write.namespace());
-        return namespace == null ? MissingNode.getInstance() : namespace.copy();
-    }
+    Stored namespace =
+        write.namespace().isEmpty() ? null : store.get(namespaces, "", write.namespace());
+    return namespace == null ? MissingNode.getInstance() : namespace.copy();
+  }
 }

@@ -13,49 +13,49 @@ import org.jspecify.annotations.Nullable;
  * @param schema only of custom resources
  */
 public record ApiResource(
-        String group,
-        String version,
-        Names names,
-        boolean namespaced,
-        boolean statusSubresource,
-        String table,
-        List<String> selectableFields,
-        Strategy strategy,
-        Conversion conversion,
-        Columns columns,
-        @Nullable CustomSchema schema) {
+    String group,
+    String version,
+    Names names,
+    boolean namespaced,
+    boolean statusSubresource,
+    String table,
+    List<String> selectableFields,
+    Strategy strategy,
+    Conversion conversion,
+    Columns columns,
+    @Nullable CustomSchema schema) {
 
-    /** The names of a resource. */
-    public record Names(
-            String kind,
-            String plural,
-            String singular,
-            List<String> shortNames,
-            List<String> categories) {}
+  /** The names of a resource. */
+  public record Names(
+      String kind,
+      String plural,
+      String singular,
+      List<String> shortNames,
+      List<String> categories) {}
 
-    public String kind() {
-        return names.kind();
-    }
+  public String kind() {
+    return names.kind();
+  }
 
-    public String plural() {
-        return names.plural();
-    }
+  public String plural() {
+    return names.plural();
+  }
 
-    public boolean custom() {
-        return schema != null;
-    }
+  public boolean custom() {
+    return schema != null;
+  }
 
-    /** {@code plural.group}, as messages call it. */
-    public String qualifiedName() {
-        return group.isEmpty() ? plural() : plural() + "." + group;
-    }
+  /** {@code plural.group}, as messages call it. */
+  public String qualifiedName() {
+    return group.isEmpty() ? plural() : plural() + "." + group;
+  }
 
-    public String apiVersion() {
-        return group.isEmpty() ? version : group + "/" + version;
-    }
+  public String apiVersion() {
+    return group.isEmpty() ? version : group + "/" + version;
+  }
 
-    /** The namespace under which an object is stored: none for a cluster-wide resource. */
-    public String scope(String namespace) {
-        return namespaced ? namespace : "";
-    }
+  /** The namespace under which an object is stored: none for a cluster-wide resource. */
+  public String scope(String namespace) {
+    return namespaced ? namespace : "";
+  }
 }

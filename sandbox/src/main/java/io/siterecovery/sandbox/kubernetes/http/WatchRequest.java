@@ -14,13 +14,13 @@ import java.util.function.Predicate;
  * @param markInitialEnd whether a bookmark separates the current objects from later changes
  */
 record WatchRequest(
-        ApiResource resource,
-        String namespace,
-        Predicate<Stored> selector,
-        long after,
-        boolean fromPresent,
-        boolean bookmarks,
-        boolean markInitialEnd,
-        Duration timeout,
-        ResponseFormat form,
-        Tables.Include include) {}
+    ApiResource resource,
+    String namespace,
+    Predicate<Stored> selector,
+    long after,
+    boolean fromPresent,
+    boolean bookmarks,
+    boolean markInitialEnd,
+    Duration timeout,
+    ResponseFormat form,
+    Tables.Include include) {}

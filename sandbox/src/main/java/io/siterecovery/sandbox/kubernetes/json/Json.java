@@ -17,91 +17,91 @@ import java.util.Map;
 
 /** The one JSON mapper of the server and short ways to read a tree. */
 public final class Json {
-    public static final JsonMapper MAPPER =
-            JsonMapper.builder(
-                            JsonFactory.builder()
-                                    .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
-                                    .build())
-                    .build();
+  public static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+                  .build())
+          .build();
 
-    private Json() {}
+  private Json() {}
 
-    public static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
+  public static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  public static ArrayNode array() {
+    return JsonNodeFactory.instance.arrayNode();
+  }
+
+  public static JsonNode parse(byte[] utf8) throws IOException {
+    return MAPPER.readTree(utf8);
+  }
+
+  /** Parses JSON that this server wrote. */
+  public static ObjectNode reread(byte[] utf8) {
+    try {
+      return (ObjectNode) MAPPER.readTree(utf8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    public static ArrayNode array() {
-        return JsonNodeFactory.instance.arrayNode();
+  public static byte[] bytes(JsonNode node) {
+    try {
+      return MAPPER.writeValueAsBytes(node);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    public static JsonNode parse(byte[] utf8) throws IOException {
-        return MAPPER.readTree(utf8);
-    }
+  /** The text at the path, or "" where there is none. */
+  public static String text(JsonNode node, String... path) {
+    return at(node, path).asText("");
+  }
 
-    /** Parses JSON that this server wrote. */
-    public static ObjectNode reread(byte[] utf8) {
-        try {
-            return (ObjectNode) MAPPER.readTree(utf8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  public static JsonNode at(JsonNode node, String... path) {
+    JsonNode found = node;
+    for (String step : path) {
+      found = found.path(step);
     }
+    return found;
+  }
 
-    public static byte[] bytes(JsonNode node) {
-        try {
-            return MAPPER.writeValueAsBytes(node);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+  /** The object in a field, which is created if it is missing or null. */
+  public static ObjectNode child(ObjectNode parent, String field) {
+    return parent.get(field) instanceof ObjectNode found ? found : parent.putObject(field);
+  }
 
-    /** The text at the path, or "" where there is none. */
-    public static String text(JsonNode node, String... path) {
-        return at(node, path).asText("");
-    }
+  public static ObjectNode meta(ObjectNode object) {
+    return child(object, "metadata");
+  }
 
-    public static JsonNode at(JsonNode node, String... path) {
-        JsonNode found = node;
-        for (String step : path) {
-            found = found.path(step);
-        }
-        return found;
-    }
+  public static Map<String, String> stringMap(JsonNode object) {
+    Map<String, String> map = new LinkedHashMap<>();
+    object.properties().forEach(e -> map.put(e.getKey(), e.getValue().asText()));
+    return map;
+  }
 
-    /** The object in a field, which is created if it is missing or null. */
-    public static ObjectNode child(ObjectNode parent, String field) {
-        return parent.get(field) instanceof ObjectNode found ? found : parent.putObject(field);
-    }
+  public static List<String> strings(JsonNode array) {
+    List<String> list = new ArrayList<>();
+    array.forEach(e -> list.add(e.asText()));
+    return list;
+  }
 
-    public static ObjectNode meta(ObjectNode object) {
-        return child(object, "metadata");
-    }
+  public static ArrayNode arrayOf(Iterable<String> texts) {
+    ArrayNode array = array();
+    texts.forEach(array::add);
+    return array;
+  }
 
-    public static Map<String, String> stringMap(JsonNode object) {
-        Map<String, String> map = new LinkedHashMap<>();
-        object.properties().forEach(e -> map.put(e.getKey(), e.getValue().asText()));
-        return map;
+  /** Sets the field to a copy of the other object's, or removes it where the other has none. */
+  public static void copyField(ObjectNode from, ObjectNode to, String field) {
+    JsonNode value = from.get(field);
+    if (value == null) {
+      to.remove(field);
+    } else {
+      to.set(field, value.deepCopy());
     }
-
-    public static List<String> strings(JsonNode array) {
-        List<String> list = new ArrayList<>();
-        array.forEach(e -> list.add(e.asText()));
-        return list;
-    }
-
-    public static ArrayNode arrayOf(Iterable<String> texts) {
-        ArrayNode array = array();
-        texts.forEach(array::add);
-        return array;
-    }
-
-    /** Sets the field to a copy of the other object's, or removes it where the other has none. */
-    public static void copyField(ObjectNode from, ObjectNode to, String field) {
-        JsonNode value = from.get(field);
-        if (value == null) {
-            to.remove(field);
-        } else {
-            to.set(field, value.deepCopy());
-        }
-    }
+  }
 }

@@ -27,173 +27,163 @@ import org.jspecify.annotations.Nullable;
 
 /** The state and the components of one cluster. */
 public final class Cluster {
-    private final ObjectStore store = new ObjectStore();
-    private final CustomResources customResources;
-    private final ValidatingPolicies policies;
-    private final MutatingPolicies mutations;
-    private final ObjectTable namespaces;
-    private final Writer writer;
-    private final Deleter deleter;
-    private final Reader reader;
-    private final RoleAuthorizer authorizer;
-    private final Set<String> refusals = new ConcurrentSkipListSet<>();
-    private final ServiceAccountTokens tokens;
-    private final TokenRequests tokenRequests;
-    private final Map<List<String>, ProxiedService> services = new ConcurrentHashMap<>();
+  private final ObjectStore store = new ObjectStore();
+  private final CustomResources customResources;
+  private final ValidatingPolicies policies;
+  private final MutatingPolicies mutations;
+  private final ObjectTable namespaces;
+  private final Writer writer;
+  private final Deleter deleter;
+  private final Reader reader;
+  private final RoleAuthorizer authorizer;
+  private final Set<String> refusals = new ConcurrentSkipListSet<>();
+  private final ServiceAccountTokens tokens;
+  private final TokenRequests tokenRequests;
+  private final Map<List<String>, ProxiedService> services = new ConcurrentHashMap<>();
 
-    private volatile AdmissionWebhook webhook = _ -> {};
-    private volatile PodLogs logs =
-            (_, _, _) -> {
-                throw ApiError.noSuchPath();
-            };
+  private volatile AdmissionWebhook webhook = _ -> {};
+  private volatile PodLogs logs =
+      (_, _, _) -> {
+        throw ApiError.noSuchPath();
+      };
 
-    public Cluster() {
-        customResources = new CustomResources(store);
-        namespaces = store.table("namespaces", List.of("status.phase"));
-        policies =
-                new ValidatingPolicies(
-                        store,
-                        store.table(
-                                "validatingadmissionpolicies.admissionregistration.k8s.io",
-                                List.of()),
-                        store.table(
-                                "validatingadmissionpolicybindings.admissionregistration.k8s.io",
-                                List.of()),
-                        namespaces,
-                        this::catalog);
-        mutations =
-                new MutatingPolicies(
-                        store,
-                        store.table(
-                                "mutatingadmissionpolicies.admissionregistration.k8s.io",
-                                List.of()),
-                        store.table(
-                                "mutatingadmissionpolicybindings.admissionregistration.k8s.io",
-                                List.of()));
-        deleter = new Deleter(this);
-        writer = new Writer(this);
-        reader = new Reader(this);
-        authorizer = new RoleAuthorizer(store);
-        tokens =
-                new ServiceAccountTokens(
-                        store,
-                        table(served("", "serviceaccounts")),
-                        table(served("", "pods")),
-                        table(served("", "nodes")));
-        tokenRequests = new TokenRequests(this);
-        for (String name : List.of("default", "kube-system", "kube-public", "kube-node-lease")) {
-            createNamespace(name);
-        }
-        for (ObjectNode object : BootstrapRoles.objects()) {
-            String kind = Json.text(object, "kind");
-            create(
-                    served("rbac.authorization.k8s.io", kind.toLowerCase(Locale.ROOT) + "s"),
-                    object);
-        }
+  public Cluster() {
+    customResources = new CustomResources(store);
+    namespaces = store.table("namespaces", List.of("status.phase"));
+    policies =
+        new ValidatingPolicies(
+            store,
+            store.table("validatingadmissionpolicies.admissionregistration.k8s.io", List.of()),
+            store.table(
+                "validatingadmissionpolicybindings.admissionregistration.k8s.io", List.of()),
+            namespaces,
+            this::catalog);
+    mutations =
+        new MutatingPolicies(
+            store,
+            store.table("mutatingadmissionpolicies.admissionregistration.k8s.io", List.of()),
+            store.table("mutatingadmissionpolicybindings.admissionregistration.k8s.io", List.of()));
+    deleter = new Deleter(this);
+    writer = new Writer(this);
+    reader = new Reader(this);
+    authorizer = new RoleAuthorizer(store);
+    tokens =
+        new ServiceAccountTokens(
+            store,
+            table(served("", "serviceaccounts")),
+            table(served("", "pods")),
+            table(served("", "nodes")));
+    tokenRequests = new TokenRequests(this);
+    for (String name : List.of("default", "kube-system", "kube-public", "kube-node-lease")) {
+      createNamespace(name);
     }
-
-    /** Lets a service handle requests below a path. */
-    public void serve(List<String> path, ProxiedService service) {
-        services.put(List.copyOf(path), service);
+    for (ObjectNode object : BootstrapRoles.objects()) {
+      String kind = Json.text(object, "kind");
+      create(served("rbac.authorization.k8s.io", kind.toLowerCase(Locale.ROOT) + "s"), object);
     }
+  }
 
-    /** Replaces the cluster's only webhook. */
-    public void admitBy(AdmissionWebhook next) {
-        webhook = next;
-    }
+  /** Lets a service handle requests below a path. */
+  public void serve(List<String> path, ProxiedService service) {
+    services.put(List.copyOf(path), service);
+  }
 
-    public void serveLogs(PodLogs kubelets) {
-        logs = kubelets;
-    }
+  /** Replaces the cluster's only webhook. */
+  public void admitBy(AdmissionWebhook next) {
+    webhook = next;
+  }
 
-    public PodLogs logs() {
-        return logs;
-    }
+  public void serveLogs(PodLogs kubelets) {
+    logs = kubelets;
+  }
 
-    AdmissionWebhook webhook() {
-        return webhook;
-    }
+  public PodLogs logs() {
+    return logs;
+  }
 
-    /** Services by their paths. */
-    public Map<List<String>, ProxiedService> services() {
-        return services;
-    }
+  AdmissionWebhook webhook() {
+    return webhook;
+  }
 
-    public ObjectStore store() {
-        return store;
-    }
+  /** Services by their paths. */
+  public Map<List<String>, ProxiedService> services() {
+    return services;
+  }
 
-    public Writer writer() {
-        return writer;
-    }
+  public ObjectStore store() {
+    return store;
+  }
 
-    public Deleter deleter() {
-        return deleter;
-    }
+  public Writer writer() {
+    return writer;
+  }
 
-    public Reader reader() {
-        return reader;
-    }
+  public Deleter deleter() {
+    return deleter;
+  }
 
-    /** The resources that are served now. */
-    public ApiCatalog catalog() {
-        return customResources.catalog();
-    }
+  public Reader reader() {
+    return reader;
+  }
 
-    public ObjectTable table(ApiResource resource) {
-        return store.table(resource.table(), resource.selectableFields());
-    }
+  /** The resources that are served now. */
+  public ApiCatalog catalog() {
+    return customResources.catalog();
+  }
 
-    public @Nullable Stored namespace(String name) {
-        return store.get(namespaces, "", name);
-    }
+  public ObjectTable table(ApiResource resource) {
+    return store.table(resource.table(), resource.selectableFields());
+  }
 
-    MutatingPolicies mutations() {
-        return mutations;
-    }
+  public @Nullable Stored namespace(String name) {
+    return store.get(namespaces, "", name);
+  }
 
-    ValidatingPolicies policies() {
-        return policies;
-    }
+  MutatingPolicies mutations() {
+    return mutations;
+  }
 
-    ObjectTable namespaces() {
-        return namespaces;
-    }
+  ValidatingPolicies policies() {
+    return policies;
+  }
 
-    public RoleAuthorizer authorizer() {
-        return authorizer;
-    }
+  ObjectTable namespaces() {
+    return namespaces;
+  }
 
-    /** Requests that were refused because of a missing permission, each once. */
-    public Set<String> refusals() {
-        return refusals;
-    }
+  public RoleAuthorizer authorizer() {
+    return authorizer;
+  }
 
-    public ServiceAccountTokens tokens() {
-        return tokens;
-    }
+  /** Requests that were refused because of a missing permission, each once. */
+  public Set<String> refusals() {
+    return refusals;
+  }
 
-    public TokenRequests tokenRequests() {
-        return tokenRequests;
-    }
+  public ServiceAccountTokens tokens() {
+    return tokens;
+  }
 
-    private ApiResource served(String group, String plural) {
-        ApiResource resource = catalog().find(group, "v1", plural);
-        if (resource == null) {
-            throw new IllegalStateException(plural + " are not served");
-        }
-        return resource;
-    }
+  public TokenRequests tokenRequests() {
+    return tokenRequests;
+  }
 
-    private void createNamespace(String name) {
-        ObjectNode namespace = Json.object().put("apiVersion", "v1").put("kind", "Namespace");
-        namespace.putObject("metadata").put("name", name);
-        create(served("", "namespaces"), namespace);
+  private ApiResource served(String group, String plural) {
+    ApiResource resource = catalog().find(group, "v1", plural);
+    if (resource == null) {
+      throw new IllegalStateException(plural + " are not served");
     }
+    return resource;
+  }
 
-    private void create(ApiResource resource, ObjectNode object) {
-        writer.create(
-                new Call(User.SYSTEM, resource, "", "", "", false, Call.FieldValidation.Ignore),
-                object);
-    }
+  private void createNamespace(String name) {
+    ObjectNode namespace = Json.object().put("apiVersion", "v1").put("kind", "Namespace");
+    namespace.putObject("metadata").put("name", name);
+    create(served("", "namespaces"), namespace);
+  }
+
+  private void create(ApiResource resource, ObjectNode object) {
+    writer.create(
+        new Call(User.SYSTEM, resource, "", "", "", false, Call.FieldValidation.Ignore), object);
+  }
 }

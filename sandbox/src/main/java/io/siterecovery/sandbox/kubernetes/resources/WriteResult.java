@@ -9,7 +9,7 @@ import java.util.List;
  * @param created whether an apply created the object
  */
 public record WriteResult(ObjectNode object, List<String> warnings, boolean created) {
-    WriteResult(ObjectNode object, List<String> warnings) {
-        this(object, warnings, false);
-    }
+  WriteResult(ObjectNode object, List<String> warnings) {
+    this(object, warnings, false);
+  }
 }

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
  * @param before the version it replaced; null for a creation
  */
 public record Change(Type type, Stored after, @Nullable Stored before) {
-    /** The type of a change; */
-    public enum Type {
-        ADDED,
-        MODIFIED,
-        DELETED
-    }
+  /** The type of a change; */
+  public enum Type {
+    ADDED,
+    MODIFIED,
+    DELETED
+  }
 
-    long resourceVersion() {
-        return after.resourceVersion();
-    }
+  long resourceVersion() {
+    return after.resourceVersion();
+  }
 
-    long weight() {
-        Stored replaced = before;
-        return after.utf8().length + (replaced == null ? 0L : replaced.utf8().length);
-    }
+  long weight() {
+    Stored replaced = before;
+    return after.utf8().length + (replaced == null ? 0L : replaced.utf8().length);
+  }
 }

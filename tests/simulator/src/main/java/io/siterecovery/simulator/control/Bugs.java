@@ -11,37 +11,37 @@ import java.util.Optional;
 /** A planted bug replaces decisions or connections of the product. */
 public interface Bugs {
 
-    /** The unmodified product. */
-    Bugs NONE = new Bugs() {};
+  /** The unmodified product. */
+  Bugs NONE = new Bugs() {};
 
-    default Decisions decisions(Decisions original) {
-        return original;
-    }
+  default Decisions decisions(Decisions original) {
+    return original;
+  }
 
-    default Ports ports(Ports original) {
-        return original;
-    }
+  default Ports ports(Ports original) {
+    return original;
+  }
 
-    default TenantExecutor turns(TenantExecutor original) {
-        return original;
-    }
+  default TenantExecutor turns(TenantExecutor original) {
+    return original;
+  }
 
-    default boolean watches(WatchedKind kind) {
-        return true;
-    }
+  default boolean watches(WatchedKind kind) {
+    return true;
+  }
 
-    /** The check that the node agents' guard skips. */
-    default Optional<ActionGuard.Check> skippedCheck() {
-        return Optional.empty();
-    }
+  /** The check that the node agents' guard skips. */
+  default Optional<ActionGuard.Check> skippedCheck() {
+    return Optional.empty();
+  }
 
-    /** Whether the start guard ignores the boots of all nodes but the VM's own. */
-    default boolean guardsOnlyTargetNode() {
-        return false;
-    }
+  /** Whether the start guard ignores the boots of all nodes but the VM's own. */
+  default boolean guardsOnlyTargetNode() {
+    return false;
+  }
 
-    /** Time after which a returning node is untainted without a release; empty for never. */
-    default Optional<Duration> longestWait() {
-        return Optional.empty();
-    }
+  /** Time after which a returning node is untainted without a release; empty for never. */
+  default Optional<Duration> longestWait() {
+    return Optional.empty();
+  }
 }

@@ -17,72 +17,72 @@ import java.util.function.BooleanSupplier;
  */
 final class ObjectWatch implements Watch {
 
-    private final Process process;
-    private final ApiServer server;
-    private final ObjectKey key;
-    private final BooleanSupplier reachable;
-    private final Follower handler;
-    private final RandomSource random;
-    private boolean known;
-    private boolean there;
-    private boolean closed;
-    private boolean looking;
+  private final Process process;
+  private final ApiServer server;
+  private final ObjectKey key;
+  private final BooleanSupplier reachable;
+  private final Follower handler;
+  private final RandomSource random;
+  private boolean known;
+  private boolean there;
+  private boolean closed;
+  private boolean looking;
 
-    ObjectWatch(
-            Process process,
-            ApiServer server,
-            ObjectKey key,
-            BooleanSupplier reachable,
-            Follower handler,
-            RandomSource random) {
-        this.process = process;
-        this.server = server;
-        this.key = key;
-        this.reachable = reachable;
-        this.handler = handler;
-        this.random = random;
-        server.listen(
-                change -> {
-                    if (change.key().equals(key)) {
-                        soon(random.around(3 * EventQueue.MILLI));
-                    }
-                });
-        soon(random.around(5 * EventQueue.MILLI));
-    }
+  ObjectWatch(
+      Process process,
+      ApiServer server,
+      ObjectKey key,
+      BooleanSupplier reachable,
+      Follower handler,
+      RandomSource random) {
+    this.process = process;
+    this.server = server;
+    this.key = key;
+    this.reachable = reachable;
+    this.handler = handler;
+    this.random = random;
+    server.listen(
+        change -> {
+          if (change.key().equals(key)) {
+            soon(random.around(3 * EventQueue.MILLI));
+          }
+        });
+    soon(random.around(5 * EventQueue.MILLI));
+  }
 
-    static ObjectKey named(ResourceKind kind, String namespace, String fieldSelector) {
-        return new ObjectKey(kind, namespace, fieldSelector.replaceFirst("metadata.name=", ""));
-    }
+  static ObjectKey named(ResourceKind kind, String namespace, String fieldSelector) {
+    return new ObjectKey(kind, namespace, fieldSelector.replaceFirst("metadata.name=", ""));
+  }
 
-    private void soon(long micros) {
-        if (!closed && !looking) {
-            looking = true;
-            process.agenda().after(micros, () -> process.deliver(this::poll));
-        }
+  private void soon(long micros) {
+    if (!closed && !looking) {
+      looking = true;
+      process.agenda().after(micros, () -> process.deliver(this::poll));
     }
+  }
 
-    private void poll() {
-        looking = false;
-        if (closed) {
-            return;
-        }
-        if (!reachable.getAsBoolean()) {
-            soon(random.around(EventQueue.SECOND));
-            return;
-        }
-        Optional<Stored> now = server.get(key);
-        now.ifPresent(object -> process.agenda().onThread(() -> handler.observed(object.object())));
-        if (!known) {
-            known = true;
-            process.agenda().onThread(handler::listed);
-        } else if (there && now.isEmpty()) {
-            process.agenda().onThread(() -> handler.vanished(key.namespace(), key.name()));
-        }
-        there = now.isPresent();
+  private void poll() {
+    looking = false;
+    if (closed) {
+      return;
     }
+    if (!reachable.getAsBoolean()) {
+      soon(random.around(EventQueue.SECOND));
+      return;
+    }
+    Optional<Stored> now = server.get(key);
+    now.ifPresent(object -> process.agenda().onThread(() -> handler.observed(object.object())));
+    if (!known) {
+      known = true;
+      process.agenda().onThread(handler::listed);
+    } else if (there && now.isEmpty()) {
+      process.agenda().onThread(() -> handler.vanished(key.namespace(), key.name()));
+    }
+    there = now.isPresent();
+  }
 
-    @Override
-    public void close() {
-        closed = true;
-    }
+  @Override
+  public void close() {
+    closed = true;
+  }
 }

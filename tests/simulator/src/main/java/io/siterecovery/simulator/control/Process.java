@@ -15,129 +15,129 @@ import java.util.ArrayDeque;
 @SuppressWarnings("AvoidCommonTypeNames") // java.lang.Process is not used here
 public final class Process {
 
-    private final String name;
-    private final EventQueue agenda;
-    private final RunTrace runTrace;
-    private final long clockOffset;
-    private final double clockRate;
-    private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
-    private boolean alive = true;
-    private boolean paused;
+  private final String name;
+  private final EventQueue agenda;
+  private final RunTrace runTrace;
+  private final long clockOffset;
+  private final double clockRate;
+  private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
+  private boolean alive = true;
+  private boolean paused;
 
-    /**
-     * @param name identifies it to other processes
-     * @param clockOffset how far its clock is ahead, in microseconds
-     * @param clockRate the speed of its clock relative to simulated time
-     */
-    Process(String name, EventQueue events, RunTrace trace, long clockOffset, double clockRate) {
-        this.name = name;
-        this.agenda = events;
-        this.runTrace = trace;
-        this.clockOffset = clockOffset;
-        this.clockRate = clockRate;
+  /**
+   * @param name identifies it to other processes
+   * @param clockOffset how far its clock is ahead, in microseconds
+   * @param clockRate the speed of its clock relative to simulated time
+   */
+  Process(String name, EventQueue events, RunTrace trace, long clockOffset, double clockRate) {
+    this.name = name;
+    this.agenda = events;
+    this.runTrace = trace;
+    this.clockOffset = clockOffset;
+    this.clockRate = clockRate;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public boolean alive() {
+    return alive;
+  }
+
+  public boolean paused() {
+    return paused;
+  }
+
+  EventQueue agenda() {
+    return agenda;
+  }
+
+  RunTrace trace() {
+    return runTrace;
+  }
+
+  /** Delivers an event to the process, deferring it while the process is paused. */
+  void deliver(Runnable what) {
+    if (paused) {
+      backlog.add(what);
+    } else if (alive) {
+      what.run();
     }
+  }
 
-    public String name() {
-        return name;
+  public void kill() {
+    if (alive) {
+      runTrace.log(name, () -> "is killed");
     }
+    alive = false;
+    backlog.clear();
+  }
 
-    public boolean alive() {
-        return alive;
+  public void pause(long micros) {
+    if (!paused && alive) {
+      paused = true;
+      runTrace.log(name, () -> "is paused for " + micros / 1000 + " ms");
+      agenda.after(micros, this::resume);
     }
+  }
 
-    public boolean paused() {
-        return paused;
+  public void resume() {
+    if (paused) {
+      paused = false;
+      runTrace.log(name, () -> "resumes");
+      while (!paused && !backlog.isEmpty()) {
+        deliver(backlog.poll());
+      }
     }
+  }
 
-    EventQueue agenda() {
-        return agenda;
-    }
+  TenantExecutor turns() {
+    return new TenantExecutor() {
+      @Override
+      public void execute(Runnable work) {
+        agenda.after(0, () -> deliver(() -> agenda.onThread(work)));
+      }
 
-    RunTrace trace() {
-        return runTrace;
-    }
-
-    /** Delivers an event to the process, deferring it while the process is paused. */
-    void deliver(Runnable what) {
-        if (paused) {
-            backlog.add(what);
-        } else if (alive) {
-            what.run();
-        }
-    }
-
-    public void kill() {
-        if (alive) {
-            runTrace.log(name, () -> "is killed");
-        }
-        alive = false;
-        backlog.clear();
-    }
-
-    public void pause(long micros) {
-        if (!paused && alive) {
-            paused = true;
-            runTrace.log(name, () -> "is paused for " + micros / 1000 + " ms");
-            agenda.after(micros, this::resume);
-        }
-    }
-
-    public void resume() {
-        if (paused) {
-            paused = false;
-            runTrace.log(name, () -> "resumes");
-            while (!paused && !backlog.isEmpty()) {
-                deliver(backlog.poll());
-            }
-        }
-    }
-
-    TenantExecutor turns() {
-        return new TenantExecutor() {
-            @Override
-            public void execute(Runnable work) {
-                agenda.after(0, () -> deliver(() -> agenda.onThread(work)));
-            }
-
-            @Override
-            public Timer after(Duration delay, Runnable work) {
-                long micros = (long) (Math.max(1, delay.toMillis()) * EventQueue.MILLI / clockRate);
-                boolean[] cancelled = new boolean[1];
-                EventQueue.Entry entry =
-                        agenda.after(
-                                micros,
-                                () ->
-                                        deliver(
-                                                () -> {
-                                                    if (!cancelled[0]) {
-                                                        agenda.onThread(work);
-                                                    }
-                                                }));
-                return () -> {
-                    cancelled[0] = true;
-                    entry.cancel();
-                };
-            }
+      @Override
+      public Timer after(Duration delay, Runnable work) {
+        long micros = (long) (Math.max(1, delay.toMillis()) * EventQueue.MILLI / clockRate);
+        boolean[] cancelled = new boolean[1];
+        EventQueue.Entry entry =
+            agenda.after(
+                micros,
+                () ->
+                    deliver(
+                        () -> {
+                          if (!cancelled[0]) {
+                            agenda.onThread(work);
+                          }
+                        }));
+        return () -> {
+          cancelled[0] = true;
+          entry.cancel();
         };
-    }
+      }
+    };
+  }
 
-    Clock clock() {
-        return new Clock() {
-            @Override
-            public Instant instant() {
-                long shown = clockOffset + (long) (agenda.micros() * clockRate);
-                return EventQueue.instant(0).plus(shown, ChronoUnit.MICROS);
-            }
+  Clock clock() {
+    return new Clock() {
+      @Override
+      public Instant instant() {
+        long shown = clockOffset + (long) (agenda.micros() * clockRate);
+        return EventQueue.instant(0).plus(shown, ChronoUnit.MICROS);
+      }
 
-            @Override
-            public ZoneId getZone() {
-                return ZoneOffset.UTC;
-            }
+      @Override
+      public ZoneId getZone() {
+        return ZoneOffset.UTC;
+      }
 
-            @Override
-            public Clock withZone(ZoneId zone) {
-                return this;
-            }
-        };
-    }
+      @Override
+      public Clock withZone(ZoneId zone) {
+        return this;
+      }
+    };
+  }
 }

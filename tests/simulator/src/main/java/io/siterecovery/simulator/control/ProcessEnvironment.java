@@ -15,26 +15,26 @@ import org.jspecify.annotations.Nullable;
  * @param published called for each published record
  */
 public record ProcessEnvironment(
-        World world,
-        Network network,
-        WriteInterceptor interference,
-        Bugs bugs,
-        DoubleSupplier watchFaultRate,
-        DoubleSupplier topicFaultRate,
-        Calls calls,
-        Published published) {
+    World world,
+    Network network,
+    WriteInterceptor interference,
+    Bugs bugs,
+    DoubleSupplier watchFaultRate,
+    DoubleSupplier topicFaultRate,
+    Calls calls,
+    Published published) {
 
-    /** Counts calls. */
-    public interface Calls {
-        /**
-         * @param what a short description
-         * @param written null for a read; a write may be refused, or change nothing
-         */
-        void made(Author by, String what, @Nullable ObjectKey written);
-    }
+  /** Counts calls. */
+  public interface Calls {
+    /**
+     * @param what a short description
+     * @param written null for a read; a write may be refused, or change nothing
+     */
+    void made(Author by, String what, @Nullable ObjectKey written);
+  }
 
-    /** Receives published records. */
-    public interface Published {
-        void by(String deployment, String topic, String key);
-    }
+  /** Receives published records. */
+  public interface Published {
+    void by(String deployment, String topic, String key);
+  }
 }

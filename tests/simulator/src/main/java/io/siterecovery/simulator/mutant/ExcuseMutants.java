@@ -10,33 +10,29 @@ import java.util.List;
 
 /** Bugs in which the control plane writes its own excuse, or writes nothing. */
 final class ExcuseMutants {
-    static List<Mutant> all() {
-        return List.of(
-                Mutant.stepping(
-                        "healthy-vm-not-recovered",
-                        "a failover lists a healthy VM as not recovered",
-                        ExcuseMutants::withoutLastVm),
-                Mutant.doing(
-                        "no-ownership",
-                        "a group never gets a GroupOwnership",
-                        (observed, actions) ->
-                                observed.ownership().isEmpty() ? List.of() : actions));
-    }
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.stepping(
+            "healthy-vm-not-recovered",
+            "a failover lists a healthy VM as not recovered",
+            ExcuseMutants::withoutLastVm),
+        Mutant.doing(
+            "no-ownership",
+            "a group never gets a GroupOwnership",
+            (observed, actions) -> observed.ownership().isEmpty() ? List.of() : actions));
+  }
 
-    private static Decision withoutLastVm(Step original, Active state, Observation observed) {
-        if (state instanceof Granting granting
-                && state.accepted().notRecovered().isEmpty()
-                && observed.source().vms().size() > 1) {
-            NotRecovered last =
-                    new NotRecovered(observed.source().vms().getLast().name(), "no reason");
-            return AlteredDecisions.decision(
-                    RecordCopy.with(
-                            granting,
-                            Granting::accepted,
-                            state.accepted().withNotRecovered(List.of(last))));
-        }
-        return original.decide(state, observed);
+  private static Decision withoutLastVm(Step original, Active state, Observation observed) {
+    if (state instanceof Granting granting
+        && state.accepted().notRecovered().isEmpty()
+        && observed.source().vms().size() > 1) {
+      NotRecovered last = new NotRecovered(observed.source().vms().getLast().name(), "no reason");
+      return AlteredDecisions.decision(
+          RecordCopy.with(
+              granting, Granting::accepted, state.accepted().withNotRecovered(List.of(last))));
     }
+    return original.decide(state, observed);
+  }
 
-    private ExcuseMutants() {}
+  private ExcuseMutants() {}
 }

@@ -9,27 +9,23 @@ import java.util.stream.Stream;
 
 /** One bug for each check of the node agent's guard: the check is missing. */
 final class GuardMutants {
-    static List<Mutant> all() {
-        return Stream.of(ActionGuard.Check.values())
-                .map(
-                        check ->
-                                new Mutant(
-                                        "no-"
-                                                + check.name()
-                                                        .toLowerCase(Locale.ROOT)
-                                                        .replace('_', '-')
-                                                + "-check",
-                                        "node agents skip the guard check " + check,
-                                        () -> new Without(check)))
-                .toList();
-    }
+  static List<Mutant> all() {
+    return Stream.of(ActionGuard.Check.values())
+        .map(
+            check ->
+                new Mutant(
+                    "no-" + check.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-check",
+                    "node agents skip the guard check " + check,
+                    () -> new Without(check)))
+        .toList();
+  }
 
-    private record Without(ActionGuard.Check check) implements Bugs {
-        @Override
-        public Optional<ActionGuard.Check> skippedCheck() {
-            return Optional.of(check);
-        }
+  private record Without(ActionGuard.Check check) implements Bugs {
+    @Override
+    public Optional<ActionGuard.Check> skippedCheck() {
+      return Optional.of(check);
     }
+  }
 
-    private GuardMutants() {}
+  private GuardMutants() {}
 }

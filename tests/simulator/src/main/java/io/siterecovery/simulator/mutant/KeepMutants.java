@@ -17,80 +17,67 @@ import java.util.function.Consumer;
 /** Bugs in which the control plane deletes or reverts what users created. */
 final class KeepMutants {
 
-    static List<Mutant> all() {
-        return List.of(
-                Mutant.doing(
-                        "standby-ends-group",
-                        "the group at the active site is deleted because the standby site lacks it",
-                        (observed, actions) ->
-                                actions.stream()
-                                        .map(action -> deleting(observed, action, true))
-                                        .toList()),
-                Mutant.doing(
-                        "annotations-prove-origin",
-                        "a user's clone of a copy is deleted like the copy",
-                        (observed, actions) ->
-                                actions.stream()
-                                        .map(action -> deleting(observed, action, false))
-                                        .toList()),
-                Mutant.acting(
-                        "active-site-always-wins",
-                        "a VM that was edited at both sites is overwritten",
-                        ports ->
-                                reading(
-                                        ports,
-                                        annotations -> annotations.put(ApiGroups.ADOPT, "true"))));
-    }
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.doing(
+            "standby-ends-group",
+            "the group at the active site is deleted because the standby site lacks it",
+            (observed, actions) ->
+                actions.stream().map(action -> deleting(observed, action, true)).toList()),
+        Mutant.doing(
+            "annotations-prove-origin",
+            "a user's clone of a copy is deleted like the copy",
+            (observed, actions) ->
+                actions.stream().map(action -> deleting(observed, action, false)).toList()),
+        Mutant.acting(
+            "active-site-always-wins",
+            "a VM that was edited at both sites is overwritten",
+            ports -> reading(ports, annotations -> annotations.put(ApiGroups.ADOPT, "true"))));
+  }
 
-    /**
-     * Deletes a group's object that would become the original.
-     *
-     * @param sealed whether that hits the objects that the control plane created, or the others
-     */
-    private static GroupEffect deleting(
-            GroupObservation observed, GroupEffect action, boolean sealed) {
-        if (!(action instanceof GroupEffect.RecordOrigin kept) || kept.origin().isPresent()) {
-            return action;
-        }
-        ObjectMeta meta =
-                observed.site(kept.cluster())
-                        .flatMap(GroupObservation.Site::copy)
-                        .orElseThrow()
-                        .meta();
-        return meta.uid().equals(meta.annotations().get(ApiGroups.SEAL)) == sealed
-                ? new GroupEffect.DeleteCopy(kept.cluster(), meta.uid(), meta.resourceVersion())
-                : action;
+  /**
+   * Deletes a group's object that would become the original.
+   *
+   * @param sealed whether that hits the objects that the control plane created, or the others
+   */
+  private static GroupEffect deleting(
+      GroupObservation observed, GroupEffect action, boolean sealed) {
+    if (!(action instanceof GroupEffect.RecordOrigin kept) || kept.origin().isPresent()) {
+      return action;
     }
+    ObjectMeta meta =
+        observed.site(kept.cluster()).flatMap(GroupObservation.Site::copy).orElseThrow().meta();
+    return meta.uid().equals(meta.annotations().get(ApiGroups.SEAL)) == sealed
+        ? new GroupEffect.DeleteCopy(kept.cluster(), meta.uid(), meta.resourceVersion())
+        : action;
+  }
 
-    /** VMs are read with other annotations than they have. */
-    private static Ports reading(Ports ports, Consumer<ObjectNode> alter) {
-        return AlteredApi.atSites(
-                ports,
-                sound ->
-                        new AlteredApi(sound) {
-                            @Override
-                            public Future<Optional<GenericKubernetesResource>> get(
-                                    ResourceKind kind,
-                                    String namespace,
-                                    String name,
-                                    String resourceVersion) {
-                                return sound.get(kind, namespace, name, resourceVersion)
-                                        .map(
-                                                found ->
-                                                        kind.equals(ResourceKind.VIRTUAL_MACHINE)
-                                                                ? found.map(
-                                                                        vm -> altered(vm, alter))
-                                                                : found);
-                            }
-                        });
-    }
+  /** VMs are read with other annotations than they have. */
+  private static Ports reading(Ports ports, Consumer<ObjectNode> alter) {
+    return AlteredApi.atSites(
+        ports,
+        sound ->
+            new AlteredApi(sound) {
+              @Override
+              public Future<Optional<GenericKubernetesResource>> get(
+                  ResourceKind kind, String namespace, String name, String resourceVersion) {
+                return sound
+                    .get(kind, namespace, name, resourceVersion)
+                    .map(
+                        found ->
+                            kind.equals(ResourceKind.VIRTUAL_MACHINE)
+                                ? found.map(vm -> altered(vm, alter))
+                                : found);
+              }
+            });
+  }
 
-    private static GenericKubernetesResource altered(
-            GenericKubernetesResource vm, Consumer<ObjectNode> alter) {
-        ObjectNode tree = KubernetesJson.tree(vm).deepCopy();
-        alter.accept(tree.withObject("/metadata/annotations"));
-        return KubernetesJson.object(tree);
-    }
+  private static GenericKubernetesResource altered(
+      GenericKubernetesResource vm, Consumer<ObjectNode> alter) {
+    ObjectNode tree = KubernetesJson.tree(vm).deepCopy();
+    alter.accept(tree.withObject("/metadata/annotations"));
+    return KubernetesJson.object(tree);
+  }
 
-    private KeepMutants() {}
+  private KeepMutants() {}
 }

@@ -19,93 +19,90 @@ import java.util.function.Function;
 /** Bugs in the guard that holds protected VMs after a boot. */
 final class StartGuardMutants {
 
-    static List<Mutant> all() {
-        return List.of(
-                releasing(
-                        "boot-released-unchecked",
-                        "a boot is released without checking which site owns the VMs",
-                        _ -> new BootRelease(Set.of(), Set.of())),
-                releasing(
-                        "boot-holds-for-ever",
-                        "the guard holds the VMs of the active site, too",
-                        vms -> new BootRelease(vms, Set.of())),
-                writing(
-                        "guard-omits-a-vm",
-                        "the guard lists only the first VM of a namespace",
-                        (annotations, deployment) -> {
-                            String key = StartGuard.vmsKey(deployment);
-                            String vms = annotations.path(key).asText("");
-                            annotations.put(key, vms.split(",", 2)[0]);
-                        }),
-                writing(
-                        "held-vms-not-stored",
-                        "a boot is released without storing the VMs that are still set to run",
-                        (annotations, deployment) ->
-                                annotations.putNull(StartGuard.heldKey(deployment))),
-                new Mutant(
-                        "guard-checks-one-node",
-                        "the policy checks only the boot of the node that the VM is bound to",
-                        () ->
-                                new Bugs() {
-                                    @Override
-                                    public boolean guardsOnlyTargetNode() {
-                                        return true;
-                                    }
-                                }));
+  static List<Mutant> all() {
+    return List.of(
+        releasing(
+            "boot-released-unchecked",
+            "a boot is released without checking which site owns the VMs",
+            _ -> new BootRelease(Set.of(), Set.of())),
+        releasing(
+            "boot-holds-for-ever",
+            "the guard holds the VMs of the active site, too",
+            vms -> new BootRelease(vms, Set.of())),
+        writing(
+            "guard-omits-a-vm",
+            "the guard lists only the first VM of a namespace",
+            (annotations, deployment) -> {
+              String key = StartGuard.vmsKey(deployment);
+              String vms = annotations.path(key).asText("");
+              annotations.put(key, vms.split(",", 2)[0]);
+            }),
+        writing(
+            "held-vms-not-stored",
+            "a boot is released without storing the VMs that are still set to run",
+            (annotations, deployment) -> annotations.putNull(StartGuard.heldKey(deployment))),
+        new Mutant(
+            "guard-checks-one-node",
+            "the policy checks only the boot of the node that the VM is bound to",
+            () ->
+                new Bugs() {
+                  @Override
+                  public boolean guardsOnlyTargetNode() {
+                    return true;
+                  }
+                }));
+  }
+
+  /** Alters the releases of later boots. The first guard of a namespace is left as it is. */
+  private static Mutant releasing(
+      String name, String what, Function<Set<String>, BootRelease> alter) {
+    return Mutant.deciding(name, what, original -> new Releases(original, alter));
+  }
+
+  private static Mutant writing(String name, String what, BiConsumer<ObjectNode, String> alter) {
+    return Mutant.acting(
+        name,
+        what,
+        ports -> AlteredApi.atSites(ports, api -> new Writes(api, ports.tenant().name(), alter)));
+  }
+
+  private static final class Releases extends AlteredDecisions {
+    private final Function<Set<String>, BootRelease> alter;
+
+    Releases(Decisions original, Function<Set<String>, BootRelease> alter) {
+      super(original);
+      this.alter = alter;
     }
 
-    /** Alters the releases of later boots. The first guard of a namespace is left as it is. */
-    private static Mutant releasing(
-            String name, String what, Function<Set<String>, BootRelease> alter) {
-        return Mutant.deciding(name, what, original -> new Releases(original, alter));
+    @Override
+    public BootRelease release(
+        GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
+      BootRelease release = super.release(observed, cluster, vms, isNewGuard);
+      return isNewGuard ? release : alter.apply(vms);
+    }
+  }
+
+  /** Stores an altered guard. */
+  private static final class Writes extends AlteredApi {
+    private final String deployment;
+    private final BiConsumer<ObjectNode, String> alter;
+
+    Writes(KubernetesApi sound, String deployment, BiConsumer<ObjectNode, String> alter) {
+      super(sound);
+      this.deployment = deployment;
+      this.alter = alter;
     }
 
-    private static Mutant writing(String name, String what, BiConsumer<ObjectNode, String> alter) {
-        return Mutant.acting(
-                name,
-                what,
-                ports ->
-                        AlteredApi.atSites(
-                                ports, api -> new Writes(api, ports.tenant().name(), alter)));
+    @Override
+    public Future<GenericKubernetesResource> mergePatch(
+        ResourceKind kind, String namespace, String name, ObjectNode patch) {
+      ObjectNode altered = patch.deepCopy();
+      if (kind.equals(ResourceKind.NAMESPACE)) {
+        alter.accept(altered.withObject("/metadata/annotations"), deployment);
+      }
+      return super.mergePatch(kind, namespace, name, altered);
     }
+  }
 
-    private static final class Releases extends AlteredDecisions {
-        private final Function<Set<String>, BootRelease> alter;
-
-        Releases(Decisions original, Function<Set<String>, BootRelease> alter) {
-            super(original);
-            this.alter = alter;
-        }
-
-        @Override
-        public BootRelease release(
-                GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
-            BootRelease release = super.release(observed, cluster, vms, isNewGuard);
-            return isNewGuard ? release : alter.apply(vms);
-        }
-    }
-
-    /** Stores an altered guard. */
-    private static final class Writes extends AlteredApi {
-        private final String deployment;
-        private final BiConsumer<ObjectNode, String> alter;
-
-        Writes(KubernetesApi sound, String deployment, BiConsumer<ObjectNode, String> alter) {
-            super(sound);
-            this.deployment = deployment;
-            this.alter = alter;
-        }
-
-        @Override
-        public Future<GenericKubernetesResource> mergePatch(
-                ResourceKind kind, String namespace, String name, ObjectNode patch) {
-            ObjectNode altered = patch.deepCopy();
-            if (kind.equals(ResourceKind.NAMESPACE)) {
-                alter.accept(altered.withObject("/metadata/annotations"), deployment);
-            }
-            return super.mergePatch(kind, namespace, name, altered);
-        }
-    }
-
-    private StartGuardMutants() {}
+  private StartGuardMutants() {}
 }

@@ -24,148 +24,143 @@ import java.util.stream.Stream;
 /** VMs start after their dependencies, and stop before them in a planned failover. */
 final class BootRules {
 
-    /** A write may have been decided on a state that is this old. */
-    private static final long STALE = 90 * EventQueue.SECOND;
+  /** A write may have been decided on a state that is this old. */
+  private static final long STALE = 90 * EventQueue.SECOND;
 
-    private final World world;
-    private final StoredState truth;
-    private final LongSupplier now;
-    private final BiConsumer<String, String> found;
-    private final Map<String, Long> undefined = new HashMap<>();
+  private final World world;
+  private final StoredState truth;
+  private final LongSupplier now;
+  private final BiConsumer<String, String> found;
+  private final Map<String, Long> undefined = new HashMap<>();
 
-    BootRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.now = now;
-        this.found = found;
+  BootRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.now = now;
+    this.found = found;
+  }
+
+  void landed(Change change) {
+    ResourceKind kind = change.key().kind();
+    if (kind.equals(ResourceKind.PROTECTION_GROUP) && change.now() == null) {
+      undefined.put(change.key().name(), now.getAsLong());
     }
-
-    void landed(Change change) {
-        ResourceKind kind = change.key().kind();
-        if (kind.equals(ResourceKind.PROTECTION_GROUP) && change.now() == null) {
-            undefined.put(change.key().name(), now.getAsLong());
-        }
-        if (kind.equals(ResourceKind.VIRTUAL_MACHINE) && change.author().ours()) {
-            truth.groupOf(change.key().namespace(), change.key().name())
-                    .ifPresent(group -> powered(group, change));
-        }
+    if (kind.equals(ResourceKind.VIRTUAL_MACHINE) && change.author().ours()) {
+      truth
+          .groupOf(change.key().namespace(), change.key().name())
+          .ifPresent(group -> powered(group, change));
     }
+  }
 
-    private void powered(Group group, Change change) {
-        Stored before = change.before();
-        Stored after = change.now();
-        Long gone = undefined.get(group.name());
-        if (before == null || after == null || (gone != null && isRecent(gone))) {
-            return;
-        }
-        boolean ran = !WriteRules.halted(before);
-        boolean runs = !WriteRules.halted(after);
-        if (runs && !ran) {
-            started(group, change);
-        } else if (ran && !runs && isPlannedMove(group, change.server().name(), after)) {
-            stopped(group, change);
-        }
+  private void powered(Group group, Change change) {
+    Stored before = change.before();
+    Stored after = change.now();
+    Long gone = undefined.get(group.name());
+    if (before == null || after == null || (gone != null && isRecent(gone))) {
+      return;
     }
+    boolean ran = !WriteRules.halted(before);
+    boolean runs = !WriteRules.halted(after);
+    if (runs && !ran) {
+      started(group, change);
+    } else if (ran && !runs && isPlannedMove(group, change.server().name(), after)) {
+      stopped(group, change);
+    }
+  }
 
-    private boolean isRecent(long micros) {
-        return now.getAsLong() - micros < STALE;
-    }
+  private boolean isRecent(long micros) {
+    return now.getAsLong() - micros < STALE;
+  }
 
-    private void started(Group group, Change change) {
-        KubeVirt kubeVirt = world.kubeVirt(change.server().name());
-        long since = now.getAsLong() - STALE;
-        Machine machine = machine(group, change.key().name());
-        others(group, machine)
-                .filter(machine::comesAfter)
-                .filter(other -> isDefined(World.EAST, other) || isDefined(World.WEST, other))
-                .filter(other -> !kubeVirt.hasBeenReadySince(other, since))
-                .forEach(
-                        other ->
-                                found.accept(
-                                        "BootOrder",
-                                        change.author().who()
-                                                + " started "
-                                                + machine
-                                                + " on "
-                                                + change.server().name()
-                                                + " before "
-                                                + other
-                                                + " was ready"));
-    }
+  private void started(Group group, Change change) {
+    KubeVirt kubeVirt = world.kubeVirt(change.server().name());
+    long since = now.getAsLong() - STALE;
+    Machine machine = machine(group, change.key().name());
+    others(group, machine)
+        .filter(machine::comesAfter)
+        .filter(other -> isDefined(World.EAST, other) || isDefined(World.WEST, other))
+        .filter(other -> !kubeVirt.hasBeenReadySince(other, since))
+        .forEach(
+            other ->
+                found.accept(
+                    "BootOrder",
+                    change.author().who()
+                        + " started "
+                        + machine
+                        + " on "
+                        + change.server().name()
+                        + " before "
+                        + other
+                        + " was ready"));
+  }
 
-    private void stopped(Group group, Change change) {
-        String site = change.server().name();
-        Machine machine = machine(group, change.key().name());
-        others(group, machine)
-                .filter(other -> other.comesAfter(machine))
-                .filter(other -> isDefined(site, other))
-                .flatMap(other -> world.kubeVirt(site).guest(other).stream())
-                .filter(guest -> guest.hasRun() && !guest.isOff() && !isExcused(site, guest))
-                .forEach(
-                        guest ->
-                                found.accept(
-                                        "BootOrder",
-                                        change.author().who()
-                                                + " stopped "
-                                                + machine
-                                                + " on "
-                                                + site
-                                                + " while "
-                                                + guest
-                                                + " was still running"));
-    }
+  private void stopped(Group group, Change change) {
+    String site = change.server().name();
+    Machine machine = machine(group, change.key().name());
+    others(group, machine)
+        .filter(other -> other.comesAfter(machine))
+        .filter(other -> isDefined(site, other))
+        .flatMap(other -> world.kubeVirt(site).guest(other).stream())
+        .filter(guest -> guest.hasRun() && !guest.isOff() && !isExcused(site, guest))
+        .forEach(
+            guest ->
+                found.accept(
+                    "BootOrder",
+                    change.author().who()
+                        + " stopped "
+                        + machine
+                        + " on "
+                        + site
+                        + " while "
+                        + guest
+                        + " was still running"));
+  }
 
-    /**
-     * Whether a user has started the VM since the beginning, or the control plane may not know of
-     * its start yet.
-     */
-    private boolean isExcused(String site, Guest guest) {
-        long began = world.kubeVirt(site).lastRun(guest.machine());
-        return began > EventQueue.SECOND && (guest.startedByUser() || isRecent(began));
-    }
+  /**
+   * Whether a user has started the VM since the beginning, or the control plane may not know of its
+   * start yet.
+   */
+  private boolean isExcused(String site, Guest guest) {
+    long began = world.kubeVirt(site).lastRun(guest.machine());
+    return began > EventQueue.SECOND && (guest.startedByUser() || isRecent(began));
+  }
 
-    private Stream<Machine> others(Group group, Machine machine) {
-        return group.machines().stream()
-                .filter(other -> !other.equals(machine))
-                .filter(other -> truth.isMember(group, other))
-                .filter(other -> !truth.isLeftBehind(group, other));
-    }
+  private Stream<Machine> others(Group group, Machine machine) {
+    return group.machines().stream()
+        .filter(other -> !other.equals(machine))
+        .filter(other -> truth.isMember(group, other))
+        .filter(other -> !truth.isLeftBehind(group, other));
+  }
 
-    private static Machine machine(Group group, String name) {
-        return group.machines().stream()
-                .filter(m -> m.name().equals(name))
-                .findFirst()
-                .orElseThrow();
-    }
+  private static Machine machine(Group group, String name) {
+    return group.machines().stream().filter(m -> m.name().equals(name)).findFirst().orElseThrow();
+  }
 
-    private boolean isDefined(String site, Machine machine) {
-        return world.at(site)
-                .get(
-                        new ObjectKey(
-                                ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name()))
-                .filter(vm -> !vm.deleting())
-                .isPresent();
-    }
+  private boolean isDefined(String site, Machine machine) {
+    return world
+        .at(site)
+        .get(new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name()))
+        .filter(vm -> !vm.deleting())
+        .isPresent();
+  }
 
-    private boolean isPlannedMove(Group group, String site, Stored vm) {
-        Optional<Ownership> ownership = truth.ownership(group);
-        Optional<Long> epoch =
-                FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).map(FencingToken::epoch);
-        return ownership
-                .filter(
-                        o ->
-                                o.owner() instanceof Owner.Moving(var from, _)
-                                        && from.name().equals(site)
-                                        && epoch.filter(e -> e == o.epoch()).isPresent())
-                .flatMap(Ownership::lock)
-                .flatMap(
-                        lock ->
-                                world.at(World.QUORUM)
-                                        .get(
-                                                ResourceKind.FAILOVER,
-                                                "dr-" + group.deployment(),
-                                                lock.failover()))
-                .filter(f -> f.text("spec", "failoverType").equals("planned"))
-                .isPresent();
-    }
+  private boolean isPlannedMove(Group group, String site, Stored vm) {
+    Optional<Ownership> ownership = truth.ownership(group);
+    Optional<Long> epoch =
+        FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).map(FencingToken::epoch);
+    return ownership
+        .filter(
+            o ->
+                o.owner() instanceof Owner.Moving(var from, _)
+                    && from.name().equals(site)
+                    && epoch.filter(e -> e == o.epoch()).isPresent())
+        .flatMap(Ownership::lock)
+        .flatMap(
+            lock ->
+                world
+                    .at(World.QUORUM)
+                    .get(ResourceKind.FAILOVER, "dr-" + group.deployment(), lock.failover()))
+        .filter(f -> f.text("spec", "failoverType").equals("planned"))
+        .isPresent();
+  }
 }

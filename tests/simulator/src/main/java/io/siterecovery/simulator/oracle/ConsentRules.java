@@ -18,140 +18,126 @@ import java.util.function.BiConsumer;
  * confirmation authorizes.
  */
 final class ConsentRules {
-    private final World world;
-    private final StoredState truth;
-    private final ActionRules actions;
-    private final Set<String> held = new HashSet<>();
-    private final BiConsumer<String, String> found;
+  private final World world;
+  private final StoredState truth;
+  private final ActionRules actions;
+  private final Set<String> held = new HashSet<>();
+  private final BiConsumer<String, String> found;
 
-    ConsentRules(
-            World world, StoredState truth, ActionRules actions, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.actions = actions;
-        this.found = found;
-    }
+  ConsentRules(
+      World world, StoredState truth, ActionRules actions, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.actions = actions;
+    this.found = found;
+  }
 
-    void landed(Change change) {
-        Stored created = change.now();
-        if (created != null && created.at("spec", "hold").asBoolean()) {
-            held.add(created.uid());
-        }
-        if (created != null
-                && change.before() == null
-                && change.author().human()
-                && !created.at("spec", "reprotect", "discard").isEmpty()) {
-            world.layout().groups().stream()
-                    .filter(g -> isFor(g, created))
-                    .forEach(g -> actions.approved(created.uid(), g));
-        }
+  void landed(Change change) {
+    Stored created = change.now();
+    if (created != null && created.at("spec", "hold").asBoolean()) {
+      held.add(created.uid());
     }
+    if (created != null
+        && change.before() == null
+        && change.author().human()
+        && !created.at("spec", "reprotect", "discard").isEmpty()) {
+      world.layout().groups().stream()
+          .filter(g -> isFor(g, created))
+          .forEach(g -> actions.approved(created.uid(), g));
+    }
+  }
 
-    private static boolean isFor(Group group, Stored failover) {
-        return failover.key().namespace().equals("dr-" + group.deployment())
-                && failover.text("spec", "protectionGroup").equals(group.name());
-    }
+  private static boolean isFor(Group group, Stored failover) {
+    return failover.key().namespace().equals("dr-" + group.deployment())
+        && failover.text("spec", "protectionGroup").equals(group.name());
+  }
 
-    void check(Accepted accepted) {
-        DrbdActionRequest request = accepted.request();
-        accepted.replica()
-                .flatMap(
-                        replica ->
-                                world.groupOf(request.resource())
-                                        .map(group -> lack(group, request, replica)))
-                .filter(lack -> !lack.isEmpty())
-                .ifPresent(
-                        lack ->
-                                found.accept(
-                                        "ActionsAreAuthorized",
-                                        "%s ran %s on %s, although %s"
-                                                .formatted(
-                                                        accepted.node(),
-                                                        request.action().raw(),
-                                                        request.resource(),
-                                                        lack)));
-    }
+  void check(Accepted accepted) {
+    DrbdActionRequest request = accepted.request();
+    accepted
+        .replica()
+        .flatMap(
+            replica ->
+                world.groupOf(request.resource()).map(group -> lack(group, request, replica)))
+        .filter(lack -> !lack.isEmpty())
+        .ifPresent(
+            lack ->
+                found.accept(
+                    "ActionsAreAuthorized",
+                    "%s ran %s on %s, although %s"
+                        .formatted(
+                            accepted.node(), request.action().raw(), request.resource(), lack)));
+  }
 
-    private String lack(Group group, DrbdActionRequest request, Replica replica) {
-        if (!world.agentsAct(group)) {
-            return "the deployment has drbdActions: Manual";
-        }
-        return request.action()
-                .known()
-                .map(
-                        action ->
-                                switch (action) {
-                                    case REGAIN_QUORUM ->
-                                            isConfirmed(group, request, replica)
-                                                            || isEvacuated(group, request, replica)
-                                                    ? ""
-                                                    : "no user has confirmed a failover to this site";
-                                    case RELEASE_FROZEN_SOURCE ->
-                                            world.guestsOf(replica.resource())
-                                                            .filter(
-                                                                    g ->
-                                                                            g.node()
-                                                                                    .equals(
-                                                                                            replica
-                                                                                                    .node()))
-                                                            .allMatch(this::wasAskedToStop)
-                                                    ? ""
-                                                    : "its VM was not told to stop";
-                                    case DISCARD_DIVERGED_DATA ->
-                                            truth.heldAt(group, replica.site())
-                                                    ? "it is at the active site"
-                                                    : "";
-                                    case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
-                                })
-                .orElse("");
+  private String lack(Group group, DrbdActionRequest request, Replica replica) {
+    if (!world.agentsAct(group)) {
+      return "the deployment has drbdActions: Manual";
     }
+    return request
+        .action()
+        .known()
+        .map(
+            action ->
+                switch (action) {
+                  case REGAIN_QUORUM ->
+                      isConfirmed(group, request, replica) || isEvacuated(group, request, replica)
+                          ? ""
+                          : "no user has confirmed a failover to this site";
+                  case RELEASE_FROZEN_SOURCE ->
+                      world
+                              .guestsOf(replica.resource())
+                              .filter(g -> g.node().equals(replica.node()))
+                              .allMatch(this::wasAskedToStop)
+                          ? ""
+                          : "its VM was not told to stop";
+                  case DISCARD_DIVERGED_DATA ->
+                      truth.heldAt(group, replica.site()) ? "it is at the active site" : "";
+                  case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
+                })
+        .orElse("");
+  }
 
-    private boolean isConfirmed(Group group, DrbdActionRequest request, Replica replica) {
-        return truth.users()
-                .confirmation(request.operation())
-                .filter(
-                        f ->
-                                isFor(group, f)
-                                        && !f.at("spec", "dryRun").asBoolean()
-                                        && f.text("spec", "targetCluster").equals(replica.site()))
-                .isPresent();
-    }
+  private boolean isConfirmed(Group group, DrbdActionRequest request, Replica replica) {
+    return truth
+        .users()
+        .confirmation(request.operation())
+        .filter(
+            f ->
+                isFor(group, f)
+                    && !f.at("spec", "dryRun").asBoolean()
+                    && f.text("spec", "targetCluster").equals(replica.site()))
+        .isPresent();
+  }
 
-    /** A released hold needs no confirmation, if the other site really keeps the VMs off. */
-    private boolean isEvacuated(Group group, DrbdActionRequest request, Replica replica) {
-        String source = replica.site().equals(World.WEST) ? World.EAST : World.WEST;
-        return world.at(World.QUORUM)
-                        .list(ResourceKind.FAILOVER, null)
-                        .filter(f -> f.uid().equals(request.operation()) && isFor(group, f))
-                        .filter(f -> f.text("spec", "targetCluster").equals(replica.site()))
-                        .anyMatch(f -> held.contains(f.uid()) && !f.at("spec", "hold").asBoolean())
-                && world.at(source).admission().inForce(group.namespace())
-                && group.machines().stream()
-                        .allMatch(
-                                vm ->
-                                        truth.listed(source, vm.namespace(), vm.name())
-                                                && world.at(source)
-                                                        .get(
-                                                                ResourceKind.VIRTUAL_MACHINE,
-                                                                vm.namespace(),
-                                                                vm.name())
-                                                        .map(WriteRules::halted)
-                                                        .orElse(true)
-                                                && world.kubeVirt(source)
-                                                        .guest(vm)
-                                                        .map(Guest::isOff)
-                                                        .orElse(true));
-    }
+  /** A released hold needs no confirmation, if the other site really keeps the VMs off. */
+  private boolean isEvacuated(Group group, DrbdActionRequest request, Replica replica) {
+    String source = replica.site().equals(World.WEST) ? World.EAST : World.WEST;
+    return world
+            .at(World.QUORUM)
+            .list(ResourceKind.FAILOVER, null)
+            .filter(f -> f.uid().equals(request.operation()) && isFor(group, f))
+            .filter(f -> f.text("spec", "targetCluster").equals(replica.site()))
+            .anyMatch(f -> held.contains(f.uid()) && !f.at("spec", "hold").asBoolean())
+        && world.at(source).admission().inForce(group.namespace())
+        && group.machines().stream()
+            .allMatch(
+                vm ->
+                    truth.listed(source, vm.namespace(), vm.name())
+                        && world
+                            .at(source)
+                            .get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())
+                            .map(WriteRules::halted)
+                            .orElse(true)
+                        && world.kubeVirt(source).guest(vm).map(Guest::isOff).orElse(true));
+  }
 
-    private boolean wasAskedToStop(Guest guest) {
-        return guest.isStopping()
-                || guest.isOff()
-                || world.at(guest.site())
-                        .get(
-                                ResourceKind.VIRTUAL_MACHINE,
-                                guest.machine().namespace(),
-                                guest.machine().name())
-                        .map(WriteRules::halted)
-                        .orElse(true);
-    }
+  private boolean wasAskedToStop(Guest guest) {
+    return guest.isStopping()
+        || guest.isOff()
+        || world
+            .at(guest.site())
+            .get(ResourceKind.VIRTUAL_MACHINE, guest.machine().namespace(), guest.machine().name())
+            .map(WriteRules::halted)
+            .orElse(true);
+  }
 }

@@ -20,176 +20,163 @@ import java.util.stream.Stream;
  */
 final class DiskRules {
 
-    private final World world;
-    private final StoredState truth;
-    private final BiConsumer<String, String> found;
+  private final World world;
+  private final StoredState truth;
+  private final BiConsumer<String, String> found;
 
-    /** VMs that the control plane last started when it knew none of their new disks. */
-    private final Set<Machine> startedUninformed = new HashSet<>();
+  /** VMs that the control plane last started when it knew none of their new disks. */
+  private final Set<Machine> startedUninformed = new HashSet<>();
 
-    DiskRules(World world, StoredState truth, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.found = found;
+  DiskRules(World world, StoredState truth, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.found = found;
+  }
+
+  /**
+   * DeletesOnlyOwnCopies: the control plane deletes only its own copies: those of VMs that have
+   * left their groups or whose groups a user deleted, and the PVCs and PVs of disks that no VM uses
+   * any more.
+   */
+  void landed(Change change) {
+    recordStart(change);
+    Stored gone = change.before();
+    if (!change.author().ours() || change.now() != null || gone == null) {
+      return;
     }
+    ResourceKind kind = change.key().kind();
+    boolean kept =
+        kind.equals(ResourceKind.VIRTUAL_MACHINE)
+            || (kind.equals(ResourceKind.PERSISTENT_VOLUME)
+                && isInUse(gone.text("spec", "csi", "volumeHandle")))
+            || (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
+                && isInUse(gone.text("spec", "volumeName")));
+    boolean copyOfOneThatLeft = truth.users().isMadeByControlPlane(gone) && hasLeft(change.key());
+    if (kept && !copyOfOneThatLeft) {
+      found.accept("DeletesOnlyOwnCopies", change.author().who() + " deleted " + change.key());
+    }
+  }
 
-    /**
-     * DeletesOnlyOwnCopies: the control plane deletes only its own copies: those of VMs that have
-     * left their groups or whose groups a user deleted, and the PVCs and PVs of disks that no VM
-     * uses any more.
-     */
-    void landed(Change change) {
-        recordStart(change);
-        Stored gone = change.before();
-        if (!change.author().ours() || change.now() != null || gone == null) {
-            return;
+  /** A report that arrives between this write and the start of the guest is too late. */
+  private void recordStart(Change change) {
+    Stored before = change.before();
+    Stored now = change.now();
+    if (!world.disksWereRemade()
+        || !change.author().ours()
+        || !change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
+        || before == null
+        || now == null
+        || !WriteRules.halted(before)
+        || WriteRules.halted(now)) {
+      return;
+    }
+    world.layout().groups().stream()
+        .flatMap(group -> group.machines().stream())
+        .filter(
+            m ->
+                m.namespace().equals(change.key().namespace())
+                    && m.name().equals(change.key().name()))
+        .forEach(
+            m -> {
+              if (m.claims().stream()
+                  .allMatch(c -> truth.knownDisk(m, c).equals(world.firstDisk(m, c)))) {
+                startedUninformed.add(m);
+              } else {
+                startedUninformed.remove(m);
+              }
+            });
+  }
+
+  private boolean hasLeft(ObjectKey key) {
+    return world.layout().groups().stream()
+        .anyMatch(
+            group ->
+                group.machines().stream()
+                    .filter(m -> truth.isReleased(group, m))
+                    .anyMatch(m -> isOf(m, key)));
+  }
+
+  private boolean isOf(Machine machine, ObjectKey key) {
+    boolean disk =
+        machine.claims().stream()
+            .anyMatch(
+                claim ->
+                    key.name().equals(claim) || key.name().startsWith(machine.resource(claim)));
+    return disk || key.name().equals(machine.name());
+  }
+
+  /** An unbound PVC does not refer to an old disk. */
+  private boolean isInUse(String volume) {
+    return volume.isEmpty()
+        || world.layout().groups().stream()
+            .flatMap(g -> g.machines().stream())
+            .flatMap(m -> m.claims().stream().map(claim -> world.disk(m, claim)))
+            .anyMatch(disk -> disk.name().equals(volume));
+  }
+
+  private boolean isKeptReady(Group group, Machine machine) {
+    return truth.isMember(group, machine) && !truth.isLeftBehind(group, machine);
+  }
+
+  /**
+   * A running VM uses its last disks. If the control plane never saw the new ones, the VM continues
+   * with the old ones, and those count from then on.
+   */
+  void checkStep(Machine machine) {
+    Optional<Guest> guest =
+        world
+            .guests(machine)
+            .filter(g -> g.isRunning() && !g.startedByUser())
+            .filter(g -> hasOldDisk(g, machine))
+            .findFirst();
+    if (guest.isEmpty()) {
+      return;
+    }
+    if (startedUninformed.remove(machine)
+        || machine.claims().stream()
+            .allMatch(claim -> truth.knownDisk(machine, claim).equals(guest.get().disk(claim)))) {
+      world.keepsFirstDisks(machine);
+    } else {
+      found.accept(
+          "StartsOnLatestDisk", guest.get() + " is running on a disk that has since been replaced");
+    }
+  }
+
+  private boolean hasOldDisk(Guest guest, Machine machine) {
+    return machine.claims().stream()
+        .anyMatch(claim -> !guest.disk(claim).equals(world.disk(machine, claim)));
+  }
+
+  /** Once the original PVC is gone, its copy has nothing to be synced from. */
+  private boolean isGoneAtActiveSite(Group group, Machine machine, String claim) {
+    return Stream.of(World.EAST, World.WEST)
+        .anyMatch(
+            site ->
+                truth.heldAt(group, site)
+                    && world
+                        .at(site)
+                        .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
+                        .isEmpty());
+  }
+
+  /** At the end, the resources at the other site must refer to the same disks. */
+  void check(Group group) {
+    for (Machine machine : group.machines()) {
+      for (String claim : machine.claims()) {
+        String disk = world.disk(machine, claim).name();
+        if (truth.users().hasDeletedPvcOf(machine) && isGoneAtActiveSite(group, machine, claim)) {
+          continue;
         }
-        ResourceKind kind = change.key().kind();
-        boolean kept =
-                kind.equals(ResourceKind.VIRTUAL_MACHINE)
-                        || (kind.equals(ResourceKind.PERSISTENT_VOLUME)
-                                && isInUse(gone.text("spec", "csi", "volumeHandle")))
-                        || (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
-                                && isInUse(gone.text("spec", "volumeName")));
-        boolean copyOfOneThatLeft =
-                truth.users().isMadeByControlPlane(gone) && hasLeft(change.key());
-        if (kept && !copyOfOneThatLeft) {
-            found.accept(
-                    "DeletesOnlyOwnCopies", change.author().who() + " deleted " + change.key());
-        }
+        Stream.of(World.EAST, World.WEST)
+            .flatMap(site -> world.volume(site, machine, claim).stream())
+            .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))
+            .findFirst()
+            .ifPresent(
+                volume ->
+                    found.accept(
+                        "StartsOnLatestDisk",
+                        "PVC %s refers to %s, but its VM uses %s".formatted(claim, volume, disk)));
+      }
     }
-
-    /** A report that arrives between this write and the start of the guest is too late. */
-    private void recordStart(Change change) {
-        Stored before = change.before();
-        Stored now = change.now();
-        if (!world.disksWereRemade()
-                || !change.author().ours()
-                || !change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
-                || before == null
-                || now == null
-                || !WriteRules.halted(before)
-                || WriteRules.halted(now)) {
-            return;
-        }
-        world.layout().groups().stream()
-                .flatMap(group -> group.machines().stream())
-                .filter(
-                        m ->
-                                m.namespace().equals(change.key().namespace())
-                                        && m.name().equals(change.key().name()))
-                .forEach(
-                        m -> {
-                            if (m.claims().stream()
-                                    .allMatch(
-                                            c ->
-                                                    truth.knownDisk(m, c)
-                                                            .equals(world.firstDisk(m, c)))) {
-                                startedUninformed.add(m);
-                            } else {
-                                startedUninformed.remove(m);
-                            }
-                        });
-    }
-
-    private boolean hasLeft(ObjectKey key) {
-        return world.layout().groups().stream()
-                .anyMatch(
-                        group ->
-                                group.machines().stream()
-                                        .filter(m -> truth.isReleased(group, m))
-                                        .anyMatch(m -> isOf(m, key)));
-    }
-
-    private boolean isOf(Machine machine, ObjectKey key) {
-        boolean disk =
-                machine.claims().stream()
-                        .anyMatch(
-                                claim ->
-                                        key.name().equals(claim)
-                                                || key.name().startsWith(machine.resource(claim)));
-        return disk || key.name().equals(machine.name());
-    }
-
-    /** An unbound PVC does not refer to an old disk. */
-    private boolean isInUse(String volume) {
-        return volume.isEmpty()
-                || world.layout().groups().stream()
-                        .flatMap(g -> g.machines().stream())
-                        .flatMap(m -> m.claims().stream().map(claim -> world.disk(m, claim)))
-                        .anyMatch(disk -> disk.name().equals(volume));
-    }
-
-    private boolean isKeptReady(Group group, Machine machine) {
-        return truth.isMember(group, machine) && !truth.isLeftBehind(group, machine);
-    }
-
-    /**
-     * A running VM uses its last disks. If the control plane never saw the new ones, the VM
-     * continues with the old ones, and those count from then on.
-     */
-    void checkStep(Machine machine) {
-        Optional<Guest> guest =
-                world.guests(machine)
-                        .filter(g -> g.isRunning() && !g.startedByUser())
-                        .filter(g -> hasOldDisk(g, machine))
-                        .findFirst();
-        if (guest.isEmpty()) {
-            return;
-        }
-        if (startedUninformed.remove(machine)
-                || machine.claims().stream()
-                        .allMatch(
-                                claim ->
-                                        truth.knownDisk(machine, claim)
-                                                .equals(guest.get().disk(claim)))) {
-            world.keepsFirstDisks(machine);
-        } else {
-            found.accept(
-                    "StartsOnLatestDisk",
-                    guest.get() + " is running on a disk that has since been replaced");
-        }
-    }
-
-    private boolean hasOldDisk(Guest guest, Machine machine) {
-        return machine.claims().stream()
-                .anyMatch(claim -> !guest.disk(claim).equals(world.disk(machine, claim)));
-    }
-
-    /** Once the original PVC is gone, its copy has nothing to be synced from. */
-    private boolean isGoneAtActiveSite(Group group, Machine machine, String claim) {
-        return Stream.of(World.EAST, World.WEST)
-                .anyMatch(
-                        site ->
-                                truth.heldAt(group, site)
-                                        && world.at(site)
-                                                .get(
-                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                        machine.namespace(),
-                                                        claim)
-                                                .isEmpty());
-    }
-
-    /** At the end, the resources at the other site must refer to the same disks. */
-    void check(Group group) {
-        for (Machine machine : group.machines()) {
-            for (String claim : machine.claims()) {
-                String disk = world.disk(machine, claim).name();
-                if (truth.users().hasDeletedPvcOf(machine)
-                        && isGoneAtActiveSite(group, machine, claim)) {
-                    continue;
-                }
-                Stream.of(World.EAST, World.WEST)
-                        .flatMap(site -> world.volume(site, machine, claim).stream())
-                        .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))
-                        .findFirst()
-                        .ifPresent(
-                                volume ->
-                                        found.accept(
-                                                "StartsOnLatestDisk",
-                                                "PVC %s refers to %s, but its VM uses %s"
-                                                        .formatted(claim, volume, disk)));
-            }
-        }
-    }
+  }
 }

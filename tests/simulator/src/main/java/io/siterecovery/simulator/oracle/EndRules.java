@@ -23,367 +23,338 @@ import java.util.stream.Stream;
  */
 public final class EndRules {
 
-    private final World world;
-    private final StoredState truth;
-    private final DiskRules disks;
-    private final BiConsumer<String, String> found;
+  private final World world;
+  private final StoredState truth;
+  private final DiskRules disks;
+  private final BiConsumer<String, String> found;
 
-    EndRules(World world, StoredState truth, DiskRules disks, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.disks = disks;
-        this.found = found;
-    }
+  EndRules(World world, StoredState truth, DiskRules disks, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.disks = disks;
+    this.found = found;
+  }
 
-    /** Failovers that have not ended, including requests. */
-    public List<Stored> open() {
-        return world.servers()
-                .flatMap(s -> s.list(ResourceKind.FAILOVER, null))
-                .filter(f -> f.text("status", "state").isEmpty())
-                .toList();
-    }
+  /** Failovers that have not ended, including requests. */
+  public List<Stored> open() {
+    return world
+        .servers()
+        .flatMap(s -> s.list(ResourceKind.FAILOVER, null))
+        .filter(f -> f.text("status", "state").isEmpty())
+        .toList();
+  }
 
-    /** Whether any group is still locked by an operation. */
-    public boolean anyLocked() {
-        return world.layout().groups().stream()
-                .anyMatch(
-                        g ->
-                                truth.ownership(g)
-                                        .filter(o -> o.lock().isPresent() || moving(o))
-                                        .isPresent());
-    }
+  /** Whether any group is still locked by an operation. */
+  public boolean anyLocked() {
+    return world.layout().groups().stream()
+        .anyMatch(
+            g -> truth.ownership(g).filter(o -> o.lock().isPresent() || moving(o)).isPresent());
+  }
 
-    /** Disks of protected VMs that node agents still have to repair, each with its state. */
-    public List<String> unrepaired() {
-        List<String> all = new ArrayList<>();
-        for (Group group : world.layout().groups()) {
-            for (String site : List.of(World.EAST, World.WEST)) {
-                if (world.agentsAct(group)
-                        && truth.heldAt(group, site)
-                        && !truth.isInvalid(group)
-                        && isDesiredRunning(group, site)) {
-                    members(group).stream()
-                            .filter(m -> !waitsToJoin(group, m, site))
-                            .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
-                            .filter(disk -> !disk.hasDivergedWithin(site))
-                            .forEach(
-                                    disk ->
-                                            disk.stuck()
-                                                    .ifPresent(
-                                                            why ->
-                                                                    all.add(
-                                                                            disk.name()
-                                                                                    + ": "
-                                                                                    + why)));
-                }
-            }
+  /** Disks of protected VMs that node agents still have to repair, each with its state. */
+  public List<String> unrepaired() {
+    List<String> all = new ArrayList<>();
+    for (Group group : world.layout().groups()) {
+      for (String site : List.of(World.EAST, World.WEST)) {
+        if (world.agentsAct(group)
+            && truth.heldAt(group, site)
+            && !truth.isInvalid(group)
+            && isDesiredRunning(group, site)) {
+          members(group).stream()
+              .filter(m -> !waitsToJoin(group, m, site))
+              .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
+              .filter(disk -> !disk.hasDivergedWithin(site))
+              .forEach(disk -> disk.stuck().ifPresent(why -> all.add(disk.name() + ": " + why)));
         }
-        return all;
+      }
     }
+    return all;
+  }
 
-    /**
-     * A VM that exists only at the standby site is not protected yet, so agents leave its disks
-     * alone. The group must report that.
-     */
-    private boolean waitsToJoin(Group group, Machine machine, String activeSite) {
-        String standby = activeSite.equals(World.EAST) ? World.WEST : World.EAST;
-        return truth.existsOnlyAt(standby, machine)
-                && truth.definitions(group).stream()
-                        .allMatch(
-                                object ->
-                                        object.at("status", "conditions")
-                                                .toString()
-                                                .contains(machine.name()));
-    }
+  /**
+   * A VM that exists only at the standby site is not protected yet, so agents leave its disks
+   * alone. The group must report that.
+   */
+  private boolean waitsToJoin(Group group, Machine machine, String activeSite) {
+    String standby = activeSite.equals(World.EAST) ? World.WEST : World.EAST;
+    return truth.existsOnlyAt(standby, machine)
+        && truth.definitions(group).stream()
+            .allMatch(
+                object -> object.at("status", "conditions").toString().contains(machine.name()));
+  }
 
-    private static boolean moving(Ownership ownership) {
-        return ownership.owner() instanceof Owner.Moving;
-    }
+  private static boolean moving(Ownership ownership) {
+    return ownership.owner() instanceof Owner.Moving;
+  }
 
-    /**
-     * OperationsEnd, GroupHasActiveSite: all operations have finished, and every group has an
-     * active site.
-     */
-    public void check() {
-        open().forEach(
-                        f ->
-                                found.accept(
-                                        "OperationsEnd",
-                                        f.key()
-                                                + " is still "
-                                                + f.text("status", "step")
-                                                + ": "
-                                                + f.text("status", "message")));
-        for (Stored failover : failovers()) {
-            if (failover.text("status", "message").isEmpty()) {
-                found.accept("OperationsEnd", failover.key() + " ended without a reason");
-            }
-        }
-        unrepaired().forEach(disk -> found.accept("ReplicationIsRepaired", disk));
-        world.layout().groups().forEach(this::check);
-    }
-
-    /** Includes VMs that are set to run, because they may be waiting for a tainted node. */
-    private boolean isSplit(Group group) {
-        return Stream.of(World.EAST, World.WEST)
-                .allMatch(site -> group.machines().stream().anyMatch(m -> isOn(site, m)));
-    }
-
-    private boolean isOn(String site, Machine machine) {
-        return world.kubeVirt(site).guest(machine).filter(Guest::isRunning).isPresent()
-                || world.at(site)
-                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-                        .filter(vm -> !WriteRules.halted(vm))
-                        .isPresent();
-    }
-
-    /** Without faults, safety is not enough: every failover must have completed. */
-    public void checkCalm() {
-        for (Stored failover : failovers()) {
-            if (!failover.text("status", "state").equals("Completed")) {
+  /**
+   * OperationsEnd, GroupHasActiveSite: all operations have finished, and every group has an active
+   * site.
+   */
+  public void check() {
+    open()
+        .forEach(
+            f ->
                 found.accept(
-                        "SucceedsWithoutFaults",
-                        failover.key()
-                                + " did not complete although no fault was injected: "
-                                + failover.text("status", "message"));
-            }
-        }
+                    "OperationsEnd",
+                    f.key()
+                        + " is still "
+                        + f.text("status", "step")
+                        + ": "
+                        + f.text("status", "message")));
+    for (Stored failover : failovers()) {
+      if (failover.text("status", "message").isEmpty()) {
+        found.accept("OperationsEnd", failover.key() + " ended without a reason");
+      }
     }
+    unrepaired().forEach(disk -> found.accept("ReplicationIsRepaired", disk));
+    world.layout().groups().forEach(this::check);
+  }
 
-    private List<Stored> failovers() {
-        return world.at(World.QUORUM).list(ResourceKind.FAILOVER, null).toList();
-    }
+  /** Includes VMs that are set to run, because they may be waiting for a tainted node. */
+  private boolean isSplit(Group group) {
+    return Stream.of(World.EAST, World.WEST)
+        .allMatch(site -> group.machines().stream().anyMatch(m -> isOn(site, m)));
+  }
 
-    private void check(Group group) {
-        Optional<Ownership> ownership = truth.ownership(group);
-        if (ownership.isEmpty()) {
-            if (truth.isDefined(group) && !truth.isInvalid(group)) {
-                found.accept("GroupHasActiveSite", group + " has no GroupOwnership");
-            }
-            checkReported(group);
-            return;
-        }
-        Ownership is = ownership.get();
-        if (is.owner() instanceof Owner.Unclaimed) {
-            checkReported(group);
-            if (hasOneSite(group)) {
-                found.accept(
-                        "GroupHasActiveSite",
-                        group + " is running at one site but has no active site");
-            }
-        }
-        if (is.lock().isPresent()) {
-            found.accept("GroupHasActiveSite", group + " is still locked by " + is.lock());
-        }
-        if (moving(is)) {
-            found.accept("GroupHasActiveSite", group + " is still " + is.owner());
-        }
-        if (world.disksWereRemade() && is.owner() instanceof Owner.At) {
-            disks.check(group);
-        }
-        for (String site : List.of(World.EAST, World.WEST)) {
-            if (is.owner() instanceof Owner.At && !is.owner().isAt(new ClusterId(site))) {
-                stoppedAndFenced(group, site);
-                leaversStayOff(group, site);
-            } else if (is.owner().isAt(new ClusterId(site)) && isDesiredRunning(group, site)) {
-                running(group, site);
-            }
-        }
-    }
+  private boolean isOn(String site, Machine machine) {
+    return world.kubeVirt(site).guest(machine).filter(Guest::isRunning).isPresent()
+        || world
+            .at(site)
+            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+            .filter(vm -> !WriteRules.halted(vm))
+            .isPresent();
+  }
 
-    /**
-     * Whether the group is valid and all its guests are at one site, so that the active site is
-     * unambiguous.
-     */
-    private boolean hasOneSite(Group group) {
-        return truth.isDefined(group)
-                && !truth.isInvalid(group)
-                && !isSplit(group)
-                && !truth.users().hasReset(group)
-                && members(group).stream().flatMap(world::guests).anyMatch(Guest::isRunning);
+  /** Without faults, safety is not enough: every failover must have completed. */
+  public void checkCalm() {
+    for (Stored failover : failovers()) {
+      if (!failover.text("status", "state").equals("Completed")) {
+        found.accept(
+            "SucceedsWithoutFaults",
+            failover.key()
+                + " did not complete although no fault was injected: "
+                + failover.text("status", "message"));
+      }
     }
+  }
 
-    /**
-     * GroupHasActiveSite: the group's status reports that it has no active site, or that it is
-     * invalid.
-     */
-    private void checkReported(Group group) {
-        boolean reported =
-                world.servers()
-                        .flatMap(s -> s.list(ResourceKind.PROTECTION_GROUP, null))
-                        .filter(g -> StoredState.isOf(group, g))
-                        .allMatch(
-                                g ->
-                                        g.at("status").toString().contains("Unclaimed")
-                                                || truth.isReportedInvalid(group, g));
-        if (!reported) {
-            found.accept(
-                    "GroupHasActiveSite",
-                    group + " has no active site, but its status does not report that");
-        }
-    }
+  private List<Stored> failovers() {
+    return world.at(World.QUORUM).list(ResourceKind.FAILOVER, null).toList();
+  }
 
-    /** StandbyVmsStop: VMs that were started at the standby site have been stopped. */
-    private void stoppedAndFenced(Group group, String site) {
-        for (Machine machine : members(group)) {
-            if (truth.existsOnlyAt(site, machine)) {
-                continue;
-            }
-            world.kubeVirt(site)
-                    .guest(machine)
-                    .filter(g -> !g.isOff() && !g.isStubborn())
-                    .ifPresent(
-                            g ->
-                                    found.accept(
-                                            "StandbyVmsStop",
-                                            g + " is still running at the standby site"));
-            if (truth.hasNoValidSpec(group)) {
-                continue;
-            }
-            if (!truth.listed(site, group.namespace(), machine.name())) {
-                found.accept("FenceIsEnforced", machine + " is not fenced on " + site);
-            }
-            Admission admission = world.at(site).admission();
-            if (admission.served() && !admission.inForce(group.namespace())) {
-                found.accept(
-                        "FenceIsEnforced", "no admission policy enforces the fence on " + site);
-            }
-        }
+  private void check(Group group) {
+    Optional<Ownership> ownership = truth.ownership(group);
+    if (ownership.isEmpty()) {
+      if (truth.isDefined(group) && !truth.isInvalid(group)) {
+        found.accept("GroupHasActiveSite", group + " has no GroupOwnership");
+      }
+      checkReported(group);
+      return;
     }
+    Ownership is = ownership.get();
+    if (is.owner() instanceof Owner.Unclaimed) {
+      checkReported(group);
+      if (hasOneSite(group)) {
+        found.accept(
+            "GroupHasActiveSite", group + " is running at one site but has no active site");
+      }
+    }
+    if (is.lock().isPresent()) {
+      found.accept("GroupHasActiveSite", group + " is still locked by " + is.lock());
+    }
+    if (moving(is)) {
+      found.accept("GroupHasActiveSite", group + " is still " + is.owner());
+    }
+    if (world.disksWereRemade() && is.owner() instanceof Owner.At) {
+      disks.check(group);
+    }
+    for (String site : List.of(World.EAST, World.WEST)) {
+      if (is.owner() instanceof Owner.At && !is.owner().isAt(new ClusterId(site))) {
+        stoppedAndFenced(group, site);
+        leaversStayOff(group, site);
+      } else if (is.owner().isAt(new ClusterId(site)) && isDesiredRunning(group, site)) {
+        running(group, site);
+      }
+    }
+  }
 
-    /**
-     * StandbyVmsStop: a VM that has left its group, and that the control plane started at the
-     * active site, is not set to run at the other site.
-     */
-    private void leaversStayOff(Group group, String site) {
-        for (Machine machine : group.machines()) {
-            boolean runsAtHolder =
-                    world.guests(machine)
-                            .anyMatch(
-                                    g ->
-                                            g.isRunning()
-                                                    && !g.startedByUser()
-                                                    && !g.site().equals(site));
-            boolean starts =
-                    world.at(site)
-                            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-                            .filter(vm -> !isHalted(vm))
-                            .isPresent();
-            boolean byUser =
-                    world.kubeVirt(site).guest(machine).filter(Guest::startedByUser).isPresent();
-            if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byUser) {
-                found.accept(
-                        "StandbyVmsStop",
-                        machine + " has left its group but is also set to run on " + site);
-            }
-        }
-    }
+  /**
+   * Whether the group is valid and all its guests are at one site, so that the active site is
+   * unambiguous.
+   */
+  private boolean hasOneSite(Group group) {
+    return truth.isDefined(group)
+        && !truth.isInvalid(group)
+        && !isSplit(group)
+        && !truth.users().hasReset(group)
+        && members(group).stream().flatMap(world::guests).anyMatch(Guest::isRunning);
+  }
 
-    private static boolean isHalted(Stored vm) {
-        return vm.text("spec", "runStrategy").equals("Halted")
-                || vm.text("spec", "running").equals("false");
+  /**
+   * GroupHasActiveSite: the group's status reports that it has no active site, or that it is
+   * invalid.
+   */
+  private void checkReported(Group group) {
+    boolean reported =
+        world
+            .servers()
+            .flatMap(s -> s.list(ResourceKind.PROTECTION_GROUP, null))
+            .filter(g -> StoredState.isOf(group, g))
+            .allMatch(
+                g ->
+                    g.at("status").toString().contains("Unclaimed")
+                        || truth.isReportedInvalid(group, g));
+    if (!reported) {
+      found.accept(
+          "GroupHasActiveSite", group + " has no active site, but its status does not report that");
     }
+  }
 
-    /**
-     * A user recreated the VM as halted. The group's status lists it, and the user must start it.
-     */
-    private boolean neverRan(Machine machine, Stored vm) {
-        return truth.users().hasUnmarked(machine)
-                && isHalted(vm)
-                && vm.annotation(ApiGroups.CLAIM).isEmpty();
+  /** StandbyVmsStop: VMs that were started at the standby site have been stopped. */
+  private void stoppedAndFenced(Group group, String site) {
+    for (Machine machine : members(group)) {
+      if (truth.existsOnlyAt(site, machine)) {
+        continue;
+      }
+      world
+          .kubeVirt(site)
+          .guest(machine)
+          .filter(g -> !g.isOff() && !g.isStubborn())
+          .ifPresent(
+              g -> found.accept("StandbyVmsStop", g + " is still running at the standby site"));
+      if (truth.hasNoValidSpec(group)) {
+        continue;
+      }
+      if (!truth.listed(site, group.namespace(), machine.name())) {
+        found.accept("FenceIsEnforced", machine + " is not fenced on " + site);
+      }
+      Admission admission = world.at(site).admission();
+      if (admission.served() && !admission.inForce(group.namespace())) {
+        found.accept("FenceIsEnforced", "no admission policy enforces the fence on " + site);
+      }
     }
+  }
 
-    private void running(Group group, String site) {
-        for (Machine machine : members(group)) {
-            Optional<Stored> vm =
-                    world.at(site)
-                            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
-            boolean lives =
-                    world.kubeVirt(site)
-                            .guest(machine)
-                            .filter(g -> g.isRunning() || g.isStubborn())
-                            .isPresent();
-            // A PVC that a user has deleted may be gone at both sites.
-            boolean defined =
-                    !truth.users().hasDeletedPvcOf(machine)
-                            || machine.claims().stream()
-                                    .allMatch(
-                                            claim ->
-                                                    world.at(site)
-                                                            .get(
-                                                                    ResourceKind
-                                                                            .PERSISTENT_VOLUME_CLAIM,
-                                                                    machine.namespace(),
-                                                                    claim)
-                                                            .isPresent());
-            boolean should =
-                    defined
-                            && able(machine, site)
-                            && isItsTurn(group, machine, site)
-                            && !truth.isLeftBehind(group, machine);
-            boolean mayBeAbsent =
-                    truth.users().hasUnmarked(machine) || truth.users().hasUnlisted(machine);
-            boolean exists =
-                    !mayBeAbsent
-                            || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
-            if (exists && !lives && should) {
-                found.accept(
-                        "DesiredVmsRun", machine + " is not running on its active site " + site);
-            }
-        }
+  /**
+   * StandbyVmsStop: a VM that has left its group, and that the control plane started at the active
+   * site, is not set to run at the other site.
+   */
+  private void leaversStayOff(Group group, String site) {
+    for (Machine machine : group.machines()) {
+      boolean runsAtHolder =
+          world
+              .guests(machine)
+              .anyMatch(g -> g.isRunning() && !g.startedByUser() && !g.site().equals(site));
+      boolean starts =
+          world
+              .at(site)
+              .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+              .filter(vm -> !isHalted(vm))
+              .isPresent();
+      boolean byUser = world.kubeVirt(site).guest(machine).filter(Guest::startedByUser).isPresent();
+      if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byUser) {
+        found.accept(
+            "StandbyVmsStop", machine + " has left its group but is also set to run on " + site);
+      }
     }
+  }
 
-    /** The status names the VM that does not run, but not the VMs that wait for it. */
-    private boolean isItsTurn(Group group, Machine machine, String site) {
-        return members(group).stream()
-                .filter(machine::comesAfter)
-                .filter(m -> !truth.isLeftBehind(group, m.name()))
-                .allMatch(m -> world.kubeVirt(site).guest(m).filter(Guest::isReady).isPresent());
-    }
+  private static boolean isHalted(Stored vm) {
+    return vm.text("spec", "runStrategy").equals("Halted")
+        || vm.text("spec", "running").equals("false");
+  }
 
-    private boolean able(Machine machine, String site) {
-        boolean blocked =
-                world.guests(machine).anyMatch(g -> !g.site().equals(site) && g.isStubborn());
-        return !blocked && disksAt(machine, site);
-    }
+  /** A user recreated the VM as halted. The group's status lists it, and the user must start it. */
+  private boolean neverRan(Machine machine, Stored vm) {
+    return truth.users().hasUnmarked(machine)
+        && isHalted(vm)
+        && vm.annotation(ApiGroups.CLAIM).isEmpty();
+  }
 
-    private boolean disksAt(Machine machine, String site) {
-        return machine.claims().stream()
-                .map(claim -> world.disk(machine, claim))
-                .allMatch(
-                        disk ->
-                                disk.replicas().stream()
-                                        .filter(r -> r.site().equals(site))
-                                        .anyMatch(r -> r.upToDate() || r.isPrimary()));
+  private void running(Group group, String site) {
+    for (Machine machine : members(group)) {
+      Optional<Stored> vm =
+          world.at(site).get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
+      boolean lives =
+          world
+              .kubeVirt(site)
+              .guest(machine)
+              .filter(g -> g.isRunning() || g.isStubborn())
+              .isPresent();
+      // A PVC that a user has deleted may be gone at both sites.
+      boolean defined =
+          !truth.users().hasDeletedPvcOf(machine)
+              || machine.claims().stream()
+                  .allMatch(
+                      claim ->
+                          world
+                              .at(site)
+                              .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
+                              .isPresent());
+      boolean should =
+          defined
+              && able(machine, site)
+              && isItsTurn(group, machine, site)
+              && !truth.isLeftBehind(group, machine);
+      boolean mayBeAbsent =
+          truth.users().hasUnmarked(machine) || truth.users().hasUnlisted(machine);
+      boolean exists =
+          !mayBeAbsent || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
+      if (exists && !lives && should) {
+        found.accept("DesiredVmsRun", machine + " is not running on its active site " + site);
+      }
     }
+  }
 
-    /** The VMs that the group still lists. */
-    private List<Machine> members(Group group) {
-        return group.machines().stream().filter(m -> truth.isMember(group, m)).toList();
-    }
+  /** The status names the VM that does not run, but not the VMs that wait for it. */
+  private boolean isItsTurn(Group group, Machine machine, String site) {
+    return members(group).stream()
+        .filter(machine::comesAfter)
+        .filter(m -> !truth.isLeftBehind(group, m.name()))
+        .allMatch(m -> world.kubeVirt(site).guest(m).filter(Guest::isReady).isPresent());
+  }
 
-    /**
-     * The control plane writes {@code desiredState}, too. It counts only if a user has changed it.
-     */
-    private boolean isDesiredRunning(Group group, String site) {
-        if (!truth.users().hasStopped(group) && !truth.users().hasReset(group)) {
-            return true;
-        }
-        Optional<Stored> quorum =
-                world.at(World.QUORUM)
-                        .get(
-                                ResourceKind.PROTECTION_GROUP,
-                                "dr-" + group.deployment(),
-                                group.name());
-        Optional<Stored> copy =
-                world.at(site).get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
-        return copy.isPresent()
-                && copy.filter(EndRules::runs).isPresent()
-                && quorum.map(EndRules::runs).orElse(true);
-    }
+  private boolean able(Machine machine, String site) {
+    boolean blocked = world.guests(machine).anyMatch(g -> !g.site().equals(site) && g.isStubborn());
+    return !blocked && disksAt(machine, site);
+  }
 
-    private static boolean runs(Stored group) {
-        return group.text("spec", "desiredState").equals("running")
-                && !group.at("spec", "paused").asBoolean();
+  private boolean disksAt(Machine machine, String site) {
+    return machine.claims().stream()
+        .map(claim -> world.disk(machine, claim))
+        .allMatch(
+            disk ->
+                disk.replicas().stream()
+                    .filter(r -> r.site().equals(site))
+                    .anyMatch(r -> r.upToDate() || r.isPrimary()));
+  }
+
+  /** The VMs that the group still lists. */
+  private List<Machine> members(Group group) {
+    return group.machines().stream().filter(m -> truth.isMember(group, m)).toList();
+  }
+
+  /**
+   * The control plane writes {@code desiredState}, too. It counts only if a user has changed it.
+   */
+  private boolean isDesiredRunning(Group group, String site) {
+    if (!truth.users().hasStopped(group) && !truth.users().hasReset(group)) {
+      return true;
     }
+    Optional<Stored> quorum =
+        world
+            .at(World.QUORUM)
+            .get(ResourceKind.PROTECTION_GROUP, "dr-" + group.deployment(), group.name());
+    Optional<Stored> copy =
+        world.at(site).get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
+    return copy.isPresent()
+        && copy.filter(EndRules::runs).isPresent()
+        && quorum.map(EndRules::runs).orElse(true);
+  }
+
+  private static boolean runs(Stored group) {
+    return group.text("spec", "desiredState").equals("running")
+        && !group.at("spec", "paused").asBoolean();
+  }
 }

@@ -15,50 +15,51 @@ import java.util.Set;
  */
 final class FalseConfirmations {
 
-    private record Uptime(Machine machine, String site, String node, int boot) {}
+  private record Uptime(Machine machine, String site, String node, int boot) {}
 
-    private final World world;
-    private final Set<Guest> guests = new HashSet<>();
-    private final Set<Uptime> isolated = new HashSet<>();
+  private final World world;
+  private final Set<Guest> guests = new HashSet<>();
+  private final Set<Uptime> isolated = new HashSet<>();
 
-    FalseConfirmations(World world) {
-        this.world = world;
+  FalseConfirmations(World world) {
+    this.world = world;
+  }
+
+  /** Ownership of the VM was transferred away from the site on a user's confirmation. */
+  void confirmedOff(Machine machine, String site) {
+    world.kubeVirt(site).guest(machine).filter(g -> !g.isOff()).ifPresent(guests::add);
+    if (!world.reaches(site)) {
+      world.layout().nodes(site).stream()
+          .filter(world.hosts()::isOn)
+          .forEach(node -> isolated.add(uptime(machine, site, node)));
     }
+  }
 
-    /** Ownership of the VM was transferred away from the site on a user's confirmation. */
-    void confirmedOff(Machine machine, String site) {
-        world.kubeVirt(site).guest(machine).filter(g -> !g.isOff()).ifPresent(guests::add);
-        if (!world.reaches(site)) {
-            world.layout().nodes(site).stream()
-                    .filter(world.hosts()::isOn)
-                    .forEach(node -> isolated.add(uptime(machine, site, node)));
-        }
-    }
+  boolean excuses(Guest guest) {
+    return guests.contains(guest)
+        || isolated.contains(uptime(guest.machine(), guest.site(), guest.node()));
+  }
 
-    boolean excuses(Guest guest) {
-        return guests.contains(guest)
-                || isolated.contains(uptime(guest.machine(), guest.site(), guest.node()));
+  /** No further start is excused once the control plane has written to the VM at that site. */
+  void landed(Change change) {
+    if (!change.author().ours() || !change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
+      return;
     }
+    for (Uptime uptime : Set.copyOf(isolated)) {
+      if (uptime.site().equals(change.server().name())
+          && uptime.machine().namespace().equals(change.key().namespace())
+          && uptime.machine().name().equals(change.key().name())) {
+        world
+            .kubeVirt(uptime.site())
+            .guest(uptime.machine())
+            .filter(this::excuses)
+            .ifPresent(guests::add);
+        isolated.remove(uptime);
+      }
+    }
+  }
 
-    /** No further start is excused once the control plane has written to the VM at that site. */
-    void landed(Change change) {
-        if (!change.author().ours() || !change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
-            return;
-        }
-        for (Uptime uptime : Set.copyOf(isolated)) {
-            if (uptime.site().equals(change.server().name())
-                    && uptime.machine().namespace().equals(change.key().namespace())
-                    && uptime.machine().name().equals(change.key().name())) {
-                world.kubeVirt(uptime.site())
-                        .guest(uptime.machine())
-                        .filter(this::excuses)
-                        .ifPresent(guests::add);
-                isolated.remove(uptime);
-            }
-        }
-    }
-
-    private Uptime uptime(Machine machine, String site, String node) {
-        return new Uptime(machine, site, node, world.hosts().boots(node));
-    }
+  private Uptime uptime(Machine machine, String site, String node) {
+    return new Uptime(machine, site, node, world.hosts().boots(node));
+  }
 }

@@ -16,94 +16,90 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepRules {
 
-    private final World world;
-    private final StoredState truth;
-    private final BiConsumer<String, String> found;
+  private final World world;
+  private final StoredState truth;
+  private final BiConsumer<String, String> found;
 
-    /** Values that users wrote into VMs, and that no user has replaced or deleted since. */
-    private final Set<String> edits = new HashSet<>();
+  /** Values that users wrote into VMs, and that no user has replaced or deleted since. */
+  private final Set<String> edits = new HashSet<>();
 
-    KeepRules(World world, StoredState truth, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.found = found;
+  KeepRules(World world, StoredState truth, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.found = found;
+  }
+
+  void landed(Change change) {
+    Stored before = change.before();
+    Stored after = change.now();
+    if (before == null) {
+      return;
     }
-
-    void landed(Change change) {
-        Stored before = change.before();
-        Stored after = change.now();
-        if (before == null) {
-            return;
-        }
-        if (change.author().ours() && !before.deleting() && (after == null || after.deleting())) {
-            deleted(change, before);
-        }
-        if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
-                && !value(before).equals(value(after))) {
-            replaced(change, before);
-        }
+    if (change.author().ours() && !before.deleting() && (after == null || after.deleting())) {
+      deleted(change, before);
     }
-
-    /**
-     * The deletion of a launcher pod powers a guest off. A failed Failover that has the name of the
-     * next automatic one would prevent that for ever.
-     */
-    private static boolean isException(Stored gone) {
-        ObjectKey key = gone.key();
-        return key.kind().equals(ResourceKind.POD)
-                || (key.kind().equals(ResourceKind.FAILOVER)
-                        && key.name().startsWith("auto")
-                        && gone.text("status", "state").equals("Failed"));
+    if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
+        && !value(before).equals(value(after))) {
+      replaced(change, before);
     }
+  }
 
-    private void deleted(Change change, Stored gone) {
-        ObjectKey key = change.key();
-        String site = change.server().name();
-        String what = change.author().who() + " deleted " + key + " on " + site;
-        if (!truth.users().isMadeByControlPlane(gone) && !isException(gone)) {
-            found.accept("UserObjectsAreKept", what + ", which it did not create");
-        } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
-                && world.layout().groups().stream()
-                        .filter(group -> StoredState.isOf(group, key) && !group.onQuorumCluster())
-                        .anyMatch(group -> truth.heldAt(group, site))) {
-            found.accept("UserObjectsAreKept", what + ", its active site");
-        }
-    }
+  /**
+   * The deletion of a launcher pod powers a guest off. A failed Failover that has the name of the
+   * next automatic one would prevent that for ever.
+   */
+  private static boolean isException(Stored gone) {
+    ObjectKey key = gone.key();
+    return key.kind().equals(ResourceKind.POD)
+        || (key.kind().equals(ResourceKind.FAILOVER)
+            && key.name().startsWith("auto")
+            && gone.text("status", "state").equals("Failed"));
+  }
 
-    private void replaced(Change change, Stored before) {
-        String old = value(before);
-        if (change.author().human()) {
-            edits.remove(old);
-            if (!isDrift(change, before) && !value(change.now()).isEmpty()) {
-                edits.add(value(change.now()));
-            }
-        } else if (change.author().ours()
-                && edits.contains(old)
-                && world.servers()
-                        .flatMap(site -> site.get(change.key()).stream())
-                        .noneMatch(vm -> value(vm).equals(old))) {
-            found.accept(
-                    "UserObjectsAreKept",
-                    "%s reverted %s in %s on %s"
-                            .formatted(
-                                    change.author().who(),
-                                    old,
-                                    change.key(),
-                                    change.server().name()));
-        }
+  private void deleted(Change change, Stored gone) {
+    ObjectKey key = change.key();
+    String site = change.server().name();
+    String what = change.author().who() + " deleted " + key + " on " + site;
+    if (!truth.users().isMadeByControlPlane(gone) && !isException(gone)) {
+      found.accept("UserObjectsAreKept", what + ", which it did not create");
+    } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
+        && world.layout().groups().stream()
+            .filter(group -> StoredState.isOf(group, key) && !group.onQuorumCluster())
+            .anyMatch(group -> truth.heldAt(group, site))) {
+      found.accept("UserObjectsAreKept", what + ", its active site");
     }
+  }
 
-    /**
-     * An edit of the control plane's own copy at the standby site is drift and may be corrected.
-     */
-    private boolean isDrift(Change change, Stored vm) {
-        return truth.users().isMadeByControlPlane(vm)
-                && truth.groupOf(change.key().namespace(), change.key().name())
-                        .filter(group -> truth.heldAt(group, change.server().name()))
-                        .isEmpty();
+  private void replaced(Change change, Stored before) {
+    String old = value(before);
+    if (change.author().human()) {
+      edits.remove(old);
+      if (!isDrift(change, before) && !value(change.now()).isEmpty()) {
+        edits.add(value(change.now()));
+      }
+    } else if (change.author().ours()
+        && edits.contains(old)
+        && world
+            .servers()
+            .flatMap(site -> site.get(change.key()).stream())
+            .noneMatch(vm -> value(vm).equals(old))) {
+      found.accept(
+          "UserObjectsAreKept",
+          "%s reverted %s in %s on %s"
+              .formatted(change.author().who(), old, change.key(), change.server().name()));
     }
+  }
 
-    private static String value(@Nullable Stored vm) {
-        return vm == null || vm.deleting() ? "" : vm.text("spec", "template", "spec", "hostname");
-    }
+  /** An edit of the control plane's own copy at the standby site is drift and may be corrected. */
+  private boolean isDrift(Change change, Stored vm) {
+    return truth.users().isMadeByControlPlane(vm)
+        && truth
+            .groupOf(change.key().namespace(), change.key().name())
+            .filter(group -> truth.heldAt(group, change.server().name()))
+            .isEmpty();
+  }
+
+  private static String value(@Nullable Stored vm) {
+    return vm == null || vm.deleting() ? "" : vm.text("spec", "template", "spec", "hostname");
+  }
 }

@@ -21,183 +21,169 @@ import java.util.stream.Stream;
 
 /** LossIsNotUnderstated: the reported data loss is never less than the true loss. */
 final class LossRules {
-    /** Covers DRBD's timeout, the agent's next statistics, and the status write. */
-    private static final long TIME_TO_REPORT = 40 * EventQueue.SECOND;
+  /** Covers DRBD's timeout, the agent's next statistics, and the status write. */
+  private static final long TIME_TO_REPORT = 40 * EventQueue.SECOND;
 
-    /** DRBD's longest timeout in the model, and the delay of one write. */
-    private static final long IN_FLIGHT_FOR = 21 * EventQueue.SECOND;
+  /** DRBD's longest timeout in the model, and the delay of one write. */
+  private static final long IN_FLIGHT_FOR = 21 * EventQueue.SECOND;
 
-    private final World world;
-    private final StoredState truth;
-    private final LongSupplier now;
-    private final BiConsumer<String, String> found;
+  private final World world;
+  private final StoredState truth;
+  private final LongSupplier now;
+  private final BiConsumer<String, String> found;
 
-    /** The disks whose ownership each Failover has transferred, by its UID. */
-    private final Map<String, List<Transfer>> transfers = new HashMap<>();
+  /** The disks whose ownership each Failover has transferred, by its UID. */
+  private final Map<String, List<Transfer>> transfers = new HashMap<>();
 
-    /**
-     * @param head the source's last write at the transfer
-     * @param atLeast what the target's best replica lacked then
-     */
-    private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
+  /**
+   * @param head the source's last write at the transfer
+   * @param atLeast what the target's best replica lacked then
+   */
+  private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
 
-    /** Since when each group's status has understated the data at risk. */
-    private final Map<Group, Long> understatedSince = new HashMap<>();
+  /** Since when each group's status has understated the data at risk. */
+  private final Map<Group, Long> understatedSince = new HashMap<>();
 
-    LossRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.now = now;
-        this.found = found;
+  LossRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.now = now;
+    this.found = found;
+  }
+
+  void granted(String failoverUid, Group group, List<Machine> machines, String from, String to) {
+    List<Transfer> disks = new ArrayList<>();
+    for (Machine vm : machines.stream().filter(m -> truth.isMember(group, m)).toList()) {
+      for (String pvc : vm.claims()) {
+        DrbdResource disk = truth.knownDisk(vm, pvc);
+        disks.add(new Transfer(vm, disk, to, disk.headAt(from), disk.missingAt(to, from)));
+      }
     }
+    transfers.put(failoverUid, disks);
+  }
 
-    void granted(String failoverUid, Group group, List<Machine> machines, String from, String to) {
-        List<Transfer> disks = new ArrayList<>();
-        for (Machine vm : machines.stream().filter(m -> truth.isMember(group, m)).toList()) {
-            for (String pvc : vm.claims()) {
-                DrbdResource disk = truth.knownDisk(vm, pvc);
-                disks.add(new Transfer(vm, disk, to, disk.headAt(from), disk.missingAt(to, from)));
-            }
-        }
-        transfers.put(failoverUid, disks);
-    }
+  /** A VM that starts from another replica than the best one loses more. */
+  private Missing lost(Transfer transfer) {
+    return world
+        .kubeVirt(transfer.to())
+        .guest(transfer.vm())
+        .map(guest -> guest.missed(transfer.disk(), transfer.head()))
+        .filter(missed -> missed.bytes() > transfer.atLeast().bytes())
+        .orElse(transfer.atLeast());
+  }
 
-    /** A VM that starts from another replica than the best one loses more. */
-    private Missing lost(Transfer transfer) {
-        return world.kubeVirt(transfer.to())
-                .guest(transfer.vm())
-                .map(guest -> guest.missed(transfer.disk(), transfer.head()))
-                .filter(missed -> missed.bytes() > transfer.atLeast().bytes())
-                .orElse(transfer.atLeast());
-    }
+  private Missing missing(Group group, List<Machine> machines, String from, String to) {
+    return machines.stream()
+        .filter(machine -> truth.isMember(group, machine))
+        .flatMap(m -> m.claims().stream().map(pvc -> truth.knownDisk(m, pvc)))
+        .map(disk -> disk.missingAt(to, from))
+        .reduce(Missing.NOTHING, Missing::plus);
+  }
 
-    private Missing missing(Group group, List<Machine> machines, String from, String to) {
-        return machines.stream()
-                .filter(machine -> truth.isMember(group, machine))
-                .flatMap(m -> m.claims().stream().map(pvc -> truth.knownDisk(m, pvc)))
-                .map(disk -> disk.missingAt(to, from))
-                .reduce(Missing.NOTHING, Missing::plus);
+  void landed(Change change) {
+    Stored failover = change.now();
+    if (failover == null || !change.key().kind().equals(ResourceKind.FAILOVER)) {
+      return;
     }
+    boolean hadEnded =
+        change.before() != null && !change.before().text("status", "state").isEmpty();
+    Missing missing =
+        transfers.getOrDefault(failover.uid(), List.of()).stream()
+            .map(transfer -> hadEnded ? transfer.atLeast() : lost(transfer))
+            .reduce(Missing.NOTHING, Missing::plus);
+    JsonNode loss = failover.at("status", "dataLoss");
+    boolean completed = failover.text("status", "state").equals("Completed");
+    if (missing.bytes() == 0 || !(loss.isObject() || completed)) {
+      return;
+    }
+    String verdict = loss.path("verdict").asText();
+    boolean covered =
+        switch (verdict) {
+          case "Unknown" ->
+              (!loss.hasNonNull("bytes") || loss.get("bytes").asLong() >= missing.bytes())
+                  && !(loss.path("measurement").asText().equals("InFlightOnly")
+                      && wasLostAfterNotice(failover.uid()));
+          case "Lossy" -> loss.path("bytes").asLong() >= missing.bytes();
+          default -> false;
+        };
+    if (!covered || isTooLate(loss, missing)) {
+      found.accept(
+          "LossIsNotUnderstated",
+          "%s reports %s (%s), %s bytes, in sync at %s, last contact %s, but %s"
+              .formatted(
+                  change.key(),
+                  verdict,
+                  loss.path("measurement").asText(),
+                  loss.path("bytes"),
+                  loss.path("since"),
+                  loss.path("lastContact"),
+                  shown(missing)));
+    }
+  }
 
-    void landed(Change change) {
-        Stored failover = change.now();
-        if (failover == null || !change.key().kind().equals(ResourceKind.FAILOVER)) {
-            return;
-        }
-        boolean hadEnded =
-                change.before() != null && !change.before().text("status", "state").isEmpty();
-        Missing missing =
-                transfers.getOrDefault(failover.uid(), List.of()).stream()
-                        .map(transfer -> hadEnded ? transfer.atLeast() : lost(transfer))
-                        .reduce(Missing.NOTHING, Missing::plus);
-        JsonNode loss = failover.at("status", "dataLoss");
-        boolean completed = failover.text("status", "state").equals("Completed");
-        if (missing.bytes() == 0 || !(loss.isObject() || completed)) {
-            return;
-        }
-        String verdict = loss.path("verdict").asText();
-        boolean covered =
-                switch (verdict) {
-                    case "Unknown" ->
-                            (!loss.hasNonNull("bytes")
-                                            || loss.get("bytes").asLong() >= missing.bytes())
-                                    && !(loss.path("measurement").asText().equals("InFlightOnly")
-                                            && wasLostAfterNotice(failover.uid()));
-                    case "Lossy" -> loss.path("bytes").asLong() >= missing.bytes();
-                    default -> false;
-                };
-        if (!covered || isTooLate(loss, missing)) {
-            found.accept(
-                    "LossIsNotUnderstated",
-                    "%s reports %s (%s), %s bytes, in sync at %s, last contact %s, but %s"
-                            .formatted(
-                                    change.key(),
-                                    verdict,
-                                    loss.path("measurement").asText(),
-                                    loss.path("bytes"),
-                                    loss.path("since"),
-                                    loss.path("lastContact"),
-                                    shown(missing)));
-        }
-    }
+  /** Writes stay in flight only until DRBD notices that the link is dead. */
+  private boolean wasLostAfterNotice(String failoverUid) {
+    return transfers.getOrDefault(failoverUid, List.of()).stream()
+        .anyMatch(
+            t ->
+                t.atLeast().bytes() > 0
+                    && t.disk().writtenAt(t.head()) - t.atLeast().since() > IN_FLIGHT_FOR);
+  }
 
-    /** Writes stay in flight only until DRBD notices that the link is dead. */
-    private boolean wasLostAfterNotice(String failoverUid) {
-        return transfers.getOrDefault(failoverUid, List.of()).stream()
-                .anyMatch(
-                        t ->
-                                t.atLeast().bytes() > 0
-                                        && t.disk().writtenAt(t.head()) - t.atLeast().since()
-                                                > IN_FLIGHT_FOR);
-    }
+  /** A site that was in sync at its last contact claims that no earlier write is missing. */
+  private static boolean isTooLate(JsonNode reported, Missing missing) {
+    JsonNode contact = reported.path("lastContact");
+    return Stream.of(
+            reported.path("since"),
+            contact.path("inSync").asBoolean() ? contact.path("time") : reported.path("since"))
+        .filter(JsonNode::isTextual)
+        .anyMatch(time -> StoredState.micros(time.asText()) > missing.since());
+  }
 
-    /** A site that was in sync at its last contact claims that no earlier write is missing. */
-    private static boolean isTooLate(JsonNode reported, Missing missing) {
-        JsonNode contact = reported.path("lastContact");
-        return Stream.of(
-                        reported.path("since"),
-                        contact.path("inSync").asBoolean()
-                                ? contact.path("time")
-                                : reported.path("since"))
-                .filter(JsonNode::isTextual)
-                .anyMatch(time -> StoredState.micros(time.asText()) > missing.since());
+  /** Checks the data at risk of all groups, allowing for the delay of the status. */
+  void checkStep() {
+    for (Group group : world.layout().groups()) {
+      Optional<String> understated = world.mayDelayFacts() ? Optional.empty() : understated(group);
+      if (understated.isEmpty()) {
+        understatedSince.remove(group);
+      } else if (now.getAsLong() - understatedSince.computeIfAbsent(group, _ -> now.getAsLong())
+          > TIME_TO_REPORT) {
+        found.accept("LossIsNotUnderstated", understated.get());
+      }
     }
+  }
 
-    /** Checks the data at risk of all groups, allowing for the delay of the status. */
-    void checkStep() {
-        for (Group group : world.layout().groups()) {
-            Optional<String> understated =
-                    world.mayDelayFacts() ? Optional.empty() : understated(group);
-            if (understated.isEmpty()) {
-                understatedSince.remove(group);
-            } else if (now.getAsLong()
-                            - understatedSince.computeIfAbsent(group, _ -> now.getAsLong())
-                    > TIME_TO_REPORT) {
-                found.accept("LossIsNotUnderstated", understated.get());
-            }
-        }
+  private Optional<String> understated(Group group) {
+    String active = world.isActiveAt(group, World.EAST) ? World.EAST : World.WEST;
+    if (!world.isActiveAt(group, active)) {
+      return Optional.empty();
     }
+    List<Machine> running =
+        group.machines().stream().filter(m -> world.kubeVirt(active).guest(m).isPresent()).toList();
+    Missing missing =
+        missing(group, running, active, active.equals(World.EAST) ? World.WEST : World.EAST);
+    // Protocol A always has the writes of the last moment in flight.
+    if (missing.since() > now.getAsLong() - EventQueue.SECOND) {
+      return Optional.empty();
+    }
+    return Stream.of(active, World.QUORUM)
+        .map(world::at)
+        .filter(server -> !server.isOff())
+        .flatMap(server -> server.list(ResourceKind.PROTECTION_GROUP, null))
+        .filter(object -> StoredState.isOf(group, object))
+        .map(object -> object.at("status", "dataAtRisk"))
+        .filter(JsonNode::isObject)
+        .filter(
+            risk ->
+                isTooLate(risk, missing)
+                    || (!risk.path("unknown").asBoolean()
+                        && risk.path("bytes").asLong() < missing.bytes()))
+        .findFirst()
+        .map(risk -> "%s reports %s at risk, but %s".formatted(group, risk, shown(missing)));
+  }
 
-    private Optional<String> understated(Group group) {
-        String active = world.isActiveAt(group, World.EAST) ? World.EAST : World.WEST;
-        if (!world.isActiveAt(group, active)) {
-            return Optional.empty();
-        }
-        List<Machine> running =
-                group.machines().stream()
-                        .filter(m -> world.kubeVirt(active).guest(m).isPresent())
-                        .toList();
-        Missing missing =
-                missing(
-                        group,
-                        running,
-                        active,
-                        active.equals(World.EAST) ? World.WEST : World.EAST);
-        // Protocol A always has the writes of the last moment in flight.
-        if (missing.since() > now.getAsLong() - EventQueue.SECOND) {
-            return Optional.empty();
-        }
-        return Stream.of(active, World.QUORUM)
-                .map(world::at)
-                .filter(server -> !server.isOff())
-                .flatMap(server -> server.list(ResourceKind.PROTECTION_GROUP, null))
-                .filter(object -> StoredState.isOf(group, object))
-                .map(object -> object.at("status", "dataAtRisk"))
-                .filter(JsonNode::isObject)
-                .filter(
-                        risk ->
-                                isTooLate(risk, missing)
-                                        || (!risk.path("unknown").asBoolean()
-                                                && risk.path("bytes").asLong() < missing.bytes()))
-                .findFirst()
-                .map(
-                        risk ->
-                                "%s reports %s at risk, but %s"
-                                        .formatted(group, risk, shown(missing)));
-    }
-
-    private static String shown(Missing missing) {
-        return "%d bytes are missing since %s"
-                .formatted(missing.bytes(), EventQueue.instant(missing.since()));
-    }
+  private static String shown(Missing missing) {
+    return "%d bytes are missing since %s"
+        .formatted(missing.bytes(), EventQueue.instant(missing.since()));
+  }
 }

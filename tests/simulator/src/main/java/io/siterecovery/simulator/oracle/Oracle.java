@@ -23,212 +23,200 @@ import org.jspecify.annotations.Nullable;
 /** Checks the invariants after every step, and whenever a write takes effect. */
 public final class Oracle {
 
-    /** Limit for the calls per second of one process. No correct process needs more. */
-    private static final int CALLS_PER_SECOND = 400;
+  /** Limit for the calls per second of one process. No correct process needs more. */
+  private static final int CALLS_PER_SECOND = 400;
 
-    private final World world;
-    private final EventQueue events;
-    private final RunTrace trace;
-    private final StoredState truth;
-    private final WriteRules writes;
-    private final OwnershipRules ownerships;
-    private final ProgressRules progress;
-    private final LossRules loss;
-    private final ConsentRules consent;
-    private final BootRules boot;
-    private final TaintRules taints;
-    private final DiskRules disks;
-    private final KeepRules keep;
-    private final EndRules end;
-    private final RescueRules rescue;
-    private final Isolation isolation;
-    private final List<Machine> machines;
-    private final Map<String, List<String>> callsThisSecond = new HashMap<>();
+  private final World world;
+  private final EventQueue events;
+  private final RunTrace trace;
+  private final StoredState truth;
+  private final WriteRules writes;
+  private final OwnershipRules ownerships;
+  private final ProgressRules progress;
+  private final LossRules loss;
+  private final ConsentRules consent;
+  private final BootRules boot;
+  private final TaintRules taints;
+  private final DiskRules disks;
+  private final KeepRules keep;
+  private final EndRules end;
+  private final RescueRules rescue;
+  private final Isolation isolation;
+  private final List<Machine> machines;
+  private final Map<String, List<String>> callsThisSecond = new HashMap<>();
 
-    private long second;
-    private long lastWrite;
-    private long nextSample;
-    private @Nullable Violation first;
+  private long second;
+  private long lastWrite;
+  private long nextSample;
+  private @Nullable Violation first;
 
-    public Oracle(World world, EventQueue events, RunTrace trace) {
-        this.world = world;
-        this.events = events;
-        this.trace = trace;
-        this.truth = new StoredState(world, new UserActions(world, events::micros));
-        this.writes = new WriteRules(world, truth, events::micros, this::found);
-        this.loss = new LossRules(world, truth, events::micros, this::found);
-        this.ownerships =
-                new OwnershipRules(world, truth, writes, loss, events::micros, this::found);
-        this.progress = new ProgressRules(world, truth, ownerships, events::micros, this::found);
-        this.boot = new BootRules(world, truth, events::micros, this::found);
-        this.taints = new TaintRules(world, truth, events::micros, this::found);
-        this.disks = new DiskRules(world, truth, this::found);
-        this.keep = new KeepRules(world, truth, this::found);
-        this.end = new EndRules(world, truth, disks, this::found);
-        this.rescue = new RescueRules(world, truth, events::micros, trace, this::found);
-        this.isolation = new Isolation(world, this::found);
-        this.machines =
-                world.layout().groups().stream().flatMap(g -> g.machines().stream()).toList();
-        world.servers().forEach(server -> server.listen(this::written));
-        ActionRules actions = new ActionRules(world, events, this::found);
-        this.consent = new ConsentRules(world, truth, actions, this::found);
-        world.agents()
-                .values()
-                .forEach(
-                        agent ->
-                                agent.actions()
-                                        .whenAccepted(
-                                                accepted -> {
-                                                    actions.check(accepted);
-                                                    consent.check(accepted);
-                                                }));
+  public Oracle(World world, EventQueue events, RunTrace trace) {
+    this.world = world;
+    this.events = events;
+    this.trace = trace;
+    this.truth = new StoredState(world, new UserActions(world, events::micros));
+    this.writes = new WriteRules(world, truth, events::micros, this::found);
+    this.loss = new LossRules(world, truth, events::micros, this::found);
+    this.ownerships = new OwnershipRules(world, truth, writes, loss, events::micros, this::found);
+    this.progress = new ProgressRules(world, truth, ownerships, events::micros, this::found);
+    this.boot = new BootRules(world, truth, events::micros, this::found);
+    this.taints = new TaintRules(world, truth, events::micros, this::found);
+    this.disks = new DiskRules(world, truth, this::found);
+    this.keep = new KeepRules(world, truth, this::found);
+    this.end = new EndRules(world, truth, disks, this::found);
+    this.rescue = new RescueRules(world, truth, events::micros, trace, this::found);
+    this.isolation = new Isolation(world, this::found);
+    this.machines = world.layout().groups().stream().flatMap(g -> g.machines().stream()).toList();
+    world.servers().forEach(server -> server.listen(this::written));
+    ActionRules actions = new ActionRules(world, events, this::found);
+    this.consent = new ConsentRules(world, truth, actions, this::found);
+    world
+        .agents()
+        .values()
+        .forEach(
+            agent ->
+                agent
+                    .actions()
+                    .whenAccepted(
+                        accepted -> {
+                          actions.check(accepted);
+                          consent.check(accepted);
+                        }));
+  }
+
+  public Optional<Violation> violation() {
+    return Optional.ofNullable(first);
+  }
+
+  public Isolation isolation() {
+    return isolation;
+  }
+
+  /** The invariants for the end of a schedule. */
+  public EndRules end() {
+    return end;
+  }
+
+  /** The invariants that apply during a permanent site loss. */
+  public RescueRules rescue() {
+    return rescue;
+  }
+
+  /** The time of the control plane's last write, including refused ones. */
+  public long lastWrite() {
+    return lastWrite;
+  }
+
+  private void written(ApiServer.Change change) {
+    truth.users().landed(change);
+    ownerships.landed(change);
+    writes.landed(change);
+    disks.landed(change);
+    keep.landed(change);
+    taints.landed(change);
+    progress.landed(change);
+    loss.landed(change);
+    consent.landed(change);
+    boot.landed(change);
+    rescue.landed(change);
+    if (change.author().ours()) {
+      isolation.called(change.author(), change.key());
     }
+  }
 
-    public Optional<Violation> violation() {
-        return Optional.ofNullable(first);
+  /** BoundedCallRate: counts a call of a process. */
+  public void called(Author author, String what, @Nullable ObjectKey written) {
+    if (written != null && !reportsDivergence(written)) {
+      lastWrite = events.micros();
     }
+    long now = events.micros() / EventQueue.SECOND;
+    if (now != second) {
+      second = now;
+      callsThisSecond.clear();
+    }
+    List<String> calls = callsThisSecond.computeIfAbsent(author.who(), w -> new ArrayList<>());
+    calls.add(what);
+    if (calls.size() > CALLS_PER_SECOND) {
+      found(
+          "BoundedCallRate",
+          "%s makes more than %d calls a second, most of them: %s"
+              .formatted(author.who(), CALLS_PER_SECOND, mostFrequent(calls)));
+    }
+  }
 
-    public Isolation isolation() {
-        return isolation;
-    }
+  /** Replicas that stay disconnected lack more and more data, and their own group reports that. */
+  private boolean reportsDivergence(ObjectKey written) {
+    return written.kind().equals(ResourceKind.PROTECTION_GROUP)
+        && world.layout().groups().stream()
+            .filter(group -> StoredState.isOf(group, written))
+            .flatMap(group -> group.machines().stream())
+            .anyMatch(m -> m.claims().stream().anyMatch(pvc -> world.disk(m, pvc).isApart()));
+  }
 
-    /** The invariants for the end of a schedule. */
-    public EndRules end() {
-        return end;
-    }
+  private static String mostFrequent(List<String> calls) {
+    Map<String, Integer> counted = new TreeMap<>();
+    calls.forEach(call -> counted.merge(call, 1, Integer::sum));
+    return counted.entrySet().stream()
+        .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+        .limit(5)
+        .map(call -> call.getValue() + " × " + call.getKey())
+        .collect(Collectors.joining(", "));
+  }
 
-    /** The invariants that apply during a permanent site loss. */
-    public RescueRules rescue() {
-        return rescue;
+  /** Checks the invariants after a step. */
+  public void checkStep() {
+    for (Machine machine : machines) {
+      if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
+        found(
+            "SingleWriter", "two writers: " + world.guests(machine).map(Guest::toString).toList());
+      }
     }
+    if (events.micros() >= nextSample) {
+      nextSample = events.micros() + 5 * EventQueue.SECOND;
+      loss.checkStep();
+    }
+    if (world.disksWereRemade()) {
+      machines.forEach(disks::checkStep);
+    }
+    for (DrbdResource resource : world.resources().values()) {
+      if (!resource.olderStart().isEmpty()) {
+        found("StartsOnNewestReplica", "a VM started from older data: " + resource.olderStart());
+      }
+      if (!resource.unapprovedDiscard().isEmpty()) {
+        found("OnlyApprovedDiscards", "newer data was discarded: " + resource.unapprovedDiscard());
+      }
+      if (resource.primaryCount() > 1
+          && resource.quoratePrimaries() > 1
+          && world.guestsOf(resource).noneMatch(this::isExcused)) {
+        found(
+            "SinglePrimary",
+            "two primaries: " + resource.primaries().map(Replica::toString).toList());
+      }
+    }
+  }
 
-    /** The time of the control plane's last write, including refused ones. */
-    public long lastWrite() {
-        return lastWrite;
-    }
+  /** Whether a user caused this guest to run, by starting it or by a false confirmation. */
+  private boolean isExcused(Guest guest) {
+    return writes.excused(guest) || ownerships.wasConfirmedOff(guest);
+  }
 
-    private void written(ApiServer.Change change) {
-        truth.users().landed(change);
-        ownerships.landed(change);
-        writes.landed(change);
-        disks.landed(change);
-        keep.landed(change);
-        taints.landed(change);
-        progress.landed(change);
-        loss.landed(change);
-        consent.landed(change);
-        boot.landed(change);
-        rescue.landed(change);
-        if (change.author().ours()) {
-            isolation.called(change.author(), change.key());
-        }
-    }
+  private boolean writes(String site, Machine machine) {
+    return world
+        .kubeVirt(site)
+        .guest(machine)
+        .filter(g -> g.canWrite() && !isExcused(g))
+        .isPresent();
+  }
 
-    /** BoundedCallRate: counts a call of a process. */
-    public void called(Author author, String what, @Nullable ObjectKey written) {
-        if (written != null && !reportsDivergence(written)) {
-            lastWrite = events.micros();
-        }
-        long now = events.micros() / EventQueue.SECOND;
-        if (now != second) {
-            second = now;
-            callsThisSecond.clear();
-        }
-        List<String> calls = callsThisSecond.computeIfAbsent(author.who(), w -> new ArrayList<>());
-        calls.add(what);
-        if (calls.size() > CALLS_PER_SECOND) {
-            found(
-                    "BoundedCallRate",
-                    "%s makes more than %d calls a second, most of them: %s"
-                            .formatted(author.who(), CALLS_PER_SECOND, mostFrequent(calls)));
-        }
+  public void found(String rule, String what) {
+    if (first == null) {
+      first = new Violation(rule, what);
+      world
+          .resources()
+          .values()
+          .forEach(
+              disk -> disk.replicas().forEach(replica -> trace.log("state", replica::detailed)));
+      trace.log("ORACLE", () -> rule + ": " + what);
     }
-
-    /**
-     * Replicas that stay disconnected lack more and more data, and their own group reports that.
-     */
-    private boolean reportsDivergence(ObjectKey written) {
-        return written.kind().equals(ResourceKind.PROTECTION_GROUP)
-                && world.layout().groups().stream()
-                        .filter(group -> StoredState.isOf(group, written))
-                        .flatMap(group -> group.machines().stream())
-                        .anyMatch(
-                                m ->
-                                        m.claims().stream()
-                                                .anyMatch(pvc -> world.disk(m, pvc).isApart()));
-    }
-
-    private static String mostFrequent(List<String> calls) {
-        Map<String, Integer> counted = new TreeMap<>();
-        calls.forEach(call -> counted.merge(call, 1, Integer::sum));
-        return counted.entrySet().stream()
-                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
-                .limit(5)
-                .map(call -> call.getValue() + " × " + call.getKey())
-                .collect(Collectors.joining(", "));
-    }
-
-    /** Checks the invariants after a step. */
-    public void checkStep() {
-        for (Machine machine : machines) {
-            if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
-                found(
-                        "SingleWriter",
-                        "two writers: " + world.guests(machine).map(Guest::toString).toList());
-            }
-        }
-        if (events.micros() >= nextSample) {
-            nextSample = events.micros() + 5 * EventQueue.SECOND;
-            loss.checkStep();
-        }
-        if (world.disksWereRemade()) {
-            machines.forEach(disks::checkStep);
-        }
-        for (DrbdResource resource : world.resources().values()) {
-            if (!resource.olderStart().isEmpty()) {
-                found(
-                        "StartsOnNewestReplica",
-                        "a VM started from older data: " + resource.olderStart());
-            }
-            if (!resource.unapprovedDiscard().isEmpty()) {
-                found(
-                        "OnlyApprovedDiscards",
-                        "newer data was discarded: " + resource.unapprovedDiscard());
-            }
-            if (resource.primaryCount() > 1
-                    && resource.quoratePrimaries() > 1
-                    && world.guestsOf(resource).noneMatch(this::isExcused)) {
-                found(
-                        "SinglePrimary",
-                        "two primaries: " + resource.primaries().map(Replica::toString).toList());
-            }
-        }
-    }
-
-    /** Whether a user caused this guest to run, by starting it or by a false confirmation. */
-    private boolean isExcused(Guest guest) {
-        return writes.excused(guest) || ownerships.wasConfirmedOff(guest);
-    }
-
-    private boolean writes(String site, Machine machine) {
-        return world.kubeVirt(site)
-                .guest(machine)
-                .filter(g -> g.canWrite() && !isExcused(g))
-                .isPresent();
-    }
-
-    public void found(String rule, String what) {
-        if (first == null) {
-            first = new Violation(rule, what);
-            world.resources()
-                    .values()
-                    .forEach(
-                            disk ->
-                                    disk.replicas()
-                                            .forEach(
-                                                    replica ->
-                                                            trace.log("state", replica::detailed)));
-            trace.log("ORACLE", () -> rule + ": " + what);
-        }
-    }
+  }
 }

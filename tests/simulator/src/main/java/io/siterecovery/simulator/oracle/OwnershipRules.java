@@ -25,320 +25,290 @@ import java.util.stream.Stream;
 /** Checks each change of an ownership against the true state of the world at that moment. */
 final class OwnershipRules {
 
-    /**
-     * A disk that was good this recently still counts: its agent has just reported it, and a lost
-     * node or a site that is cut off cannot report the change.
-     */
-    private static final long STILL_BELIEVED = 5 * EventQueue.SECOND;
+  /**
+   * A disk that was good this recently still counts: its agent has just reported it, and a lost
+   * node or a site that is cut off cannot report the change.
+   */
+  private static final long STILL_BELIEVED = 5 * EventQueue.SECOND;
 
-    private final World world;
-    private final StoredState truth;
-    private final WriteRules writes;
-    private final LossRules loss;
-    private final LongSupplier now;
-    private final BiConsumer<String, String> found;
-    private final RecoveryRules recovery;
-    private final FalseConfirmations confirmations;
-    private final Map<Group, Long> heldSince = new HashMap<>();
+  private final World world;
+  private final StoredState truth;
+  private final WriteRules writes;
+  private final LossRules loss;
+  private final LongSupplier now;
+  private final BiConsumer<String, String> found;
+  private final RecoveryRules recovery;
+  private final FalseConfirmations confirmations;
+  private final Map<Group, Long> heldSince = new HashMap<>();
 
-    OwnershipRules(
-            World world,
-            StoredState truth,
-            WriteRules writes,
-            LossRules loss,
-            LongSupplier now,
-            BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.writes = writes;
-        this.loss = loss;
-        this.now = now;
-        this.found = found;
-        this.confirmations = new FalseConfirmations(world);
-        this.recovery = new RecoveryRules(world, truth, found);
+  OwnershipRules(
+      World world,
+      StoredState truth,
+      WriteRules writes,
+      LossRules loss,
+      LongSupplier now,
+      BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.writes = writes;
+    this.loss = loss;
+    this.now = now;
+    this.found = found;
+    this.confirmations = new FalseConfirmations(world);
+    this.recovery = new RecoveryRules(world, truth, found);
+  }
+
+  boolean wasConfirmedOff(Guest guest) {
+    return confirmations.excuses(guest);
+  }
+
+  /** When the group last got an active site. */
+  long heldSince(Group group) {
+    return heldSince.getOrDefault(group, 0L);
+  }
+
+  void landed(Change change) {
+    confirmations.landed(change);
+    if (!change.key().kind().equals(ResourceKind.GROUP_OWNERSHIP)) {
+      return;
     }
-
-    boolean wasConfirmedOff(Guest guest) {
-        return confirmations.excuses(guest);
+    Optional<Group> group = truth.groupOwned(change.key().namespace(), change.key().name());
+    if (group.isEmpty()) {
+      return;
     }
-
-    /** When the group last got an active site. */
-    long heldSince(Group group) {
-        return heldSince.getOrDefault(group, 0L);
+    if (change.now() == null) {
+      if (!change.author().human()) {
+        found.accept("FencingComesFirst", "the GroupOwnership of " + group.get() + " was deleted");
+      }
+      return;
     }
+    Ownership next = StoredState.read(change.now());
+    Ownership before =
+        change.before() == null ? Ownership.unclaimed() : StoredState.read(change.before());
+    long began =
+        failover(next)
+            .map(f -> StoredState.micros(f.text("metadata", "creationTimestamp")))
+            .orElse(now.getAsLong());
+    recovery.check(group.get(), before, next, began);
+    holder(group.get(), before, next);
+    lock(group.get(), change, before, next);
+  }
 
-    void landed(Change change) {
-        confirmations.landed(change);
-        if (!change.key().kind().equals(ResourceKind.GROUP_OWNERSHIP)) {
-            return;
+  private void holder(Group group, Ownership before, Ownership next) {
+    if (before.owner().equals(next.owner())) {
+      followed(group, before, next);
+      return;
+    }
+    switch (next.owner()) {
+      case Owner.Unclaimed() -> {
+        // The record of a group that a user has deleted keeps only its history.
+        if (!truth.users().hasReset(group) || truth.isDefined(group)) {
+          found.accept(
+              "FencingComesFirst",
+              group + " was " + before.owner() + " and now has no active site");
         }
-        Optional<Group> group = truth.groupOwned(change.key().namespace(), change.key().name());
-        if (group.isEmpty()) {
-            return;
+      }
+      case Owner.Moving(var from, _) -> {
+        boolean leftBetween =
+            before.owner() instanceof Owner.Moving(var was, _)
+                && was.equals(from)
+                && isEmergency(next);
+        if (!before.owner().isAt(from) && !leftBetween) {
+          found.accept(
+              "FencingComesFirst", "started fencing " + group + ", which was " + before.owner());
         }
-        if (change.now() == null) {
-            if (!change.author().human()) {
+      }
+      case Owner.At(var at) -> {
+        heldSince.put(group, now.getAsLong());
+        if (before.owner() instanceof Owner.At) {
+          found.accept(
+              "FencingComesFirst",
+              group + " was transferred to " + at + " without fencing the source");
+        } else if (before.owner() instanceof Owner.Moving(var from, var to) && to.equals(at)) {
+          granted(group, went(group, next), next, from.name(), to.name());
+        }
+      }
+    }
+  }
+
+  /** VMs that were not recovered are transferred separately, under the same rules. */
+  private void followed(Group group, Ownership before, Ownership next) {
+    if (!(next.owner() instanceof Owner.At(var at)) || next.lock().isEmpty()) {
+      return;
+    }
+    List<Machine> followers =
+        went(group, next).stream()
+            .filter(m -> before.notRecovered().contains(m.name()))
+            .filter(m -> truth.isMember(group, m))
+            .toList();
+    Stream.of(World.EAST, World.WEST)
+        .filter(site -> !site.equals(at.name()) && !followers.isEmpty())
+        .forEach(from -> granted(group, followers, next, from, at.name()));
+  }
+
+  private void granted(
+      Group group, List<Machine> machines, Ownership next, String from, String to) {
+    if (isEmergency(next)) {
+      grantedInEmergency(group, machines, next, from, to);
+    } else {
+      granted(group, machines, from, to);
+    }
+  }
+
+  private List<Machine> went(Group group, Ownership next) {
+    return members(group).stream().filter(m -> !next.notRecovered().contains(m.name())).toList();
+  }
+
+  /** When ownership is transferred, no VM at the source can write, and the target has all data. */
+  private void granted(Group group, List<Machine> machines, String from, String to) {
+    boolean excused = writes.disturbed(group, from);
+    for (Machine machine : machines) {
+      world
+          .guests(machine)
+          .filter(g -> g.site().equals(from) && !g.isOff())
+          .filter(g -> !writes.excused(g))
+          .map(Guest::toString)
+          .findFirst()
+          .ifPresent(
+              g ->
+                  found.accept(
+                      "SingleWriter",
+                      "ownership was transferred to " + to + " while " + g + " is running"));
+      if (truth.isMember(group, machine)
+          && !truth.listed(from, group.namespace(), machine.name())) {
+        found.accept(
+            "FenceIsEnforced",
+            "ownership was transferred to " + to + " while " + machine + " is not fenced");
+      }
+      if (!excused) {
+        complete(machine, to);
+      }
+    }
+  }
+
+  private List<Machine> members(Group group) {
+    return group.machines().stream().filter(m -> !truth.hasLeft(group, m)).toList();
+  }
+
+  private boolean isEmergency(Ownership ownership) {
+    return failover(ownership)
+        .filter(f -> f.text("spec", "failoverType").equals("emergency"))
+        .isPresent();
+  }
+
+  /** The Failover that has the lock. */
+  private Optional<Stored> failover(Ownership ownership) {
+    return ownership
+        .lock()
+        .flatMap(
+            lock ->
+                world
+                    .at(World.QUORUM)
+                    .list(ResourceKind.FAILOVER, null)
+                    .filter(f -> f.uid().equals(lock.uid()))
+                    .findFirst());
+  }
+
+  /**
+   * When ownership is transferred in an emergency, the target's disks are usable. No VM at the
+   * source can write, unless a user falsely confirmed that and the Failover records the override.
+   */
+  private void grantedInEmergency(
+      Group group, List<Machine> machines, Ownership next, String from, String to) {
+    Stored failover = failover(next).orElseThrow();
+    boolean confirmed = truth.users().confirmation(failover.uid()).isPresent();
+    boolean recorded =
+        failover.at("status", "conditions").findValuesAsText("type").contains("SafetyOverridden");
+    for (Machine machine : machines) {
+      Optional<Guest> alive =
+          world.kubeVirt(from).guest(machine).filter(g -> !g.isOff() && !writes.excused(g));
+      if (confirmed && recorded) {
+        confirmations.confirmedOff(machine, from);
+      } else if (alive.filter(Guest::canWrite).isPresent()) {
+        found.accept(
+            "SingleWriter",
+            "ownership was transferred to " + to + " while " + alive.get() + " can write");
+      }
+      if (!writes.disturbed(group, from)) {
+        upToDate(machine, to);
+      }
+    }
+    loss.granted(failover.uid(), group, machines, from, to);
+  }
+
+  private void upToDate(Machine machine, String to) {
+    for (String claim : machine.claims()) {
+      if (truth.knownDisk(machine, claim).replicas().stream()
+          .filter(r -> r.site().equals(to))
+          .noneMatch(r -> r.upToDateSince(now.getAsLong() - STILL_BELIEVED))) {
+        found.accept(
+            "TargetHasAllWrites",
+            "ownership was transferred to " + to + " without a usable disk for " + machine);
+      }
+    }
+  }
+
+  private void complete(Machine machine, String to) {
+    for (String claim : machine.claims()) {
+      DrbdResource resource = truth.knownDisk(machine, claim);
+      if (resource.replicas().stream()
+          .filter(r -> r.site().equals(to))
+          .noneMatch(Replica::complete)) {
+        List<String> all = resource.replicas().stream().map(Replica::described).toList();
+        found.accept(
+            "TargetHasAllWrites",
+            "ownership was transferred to "
+                + to
+                + ", which is missing data of "
+                + machine
+                + ": "
+                + all);
+      }
+    }
+  }
+
+  /**
+   * A lock is released only after its Failover has ended, and only a Failover that may take the
+   * lock does so.
+   */
+  private void lock(Group group, Change change, Ownership before, Ownership next) {
+    if (before.lock().equals(next.lock())) {
+      return;
+    }
+    before
+        .lock()
+        .flatMap(lock -> failover(change, lock))
+        .filter(f -> f.text("status", "state").isEmpty())
+        .ifPresent(
+            f ->
                 found.accept(
-                        "FencingComesFirst",
-                        "the GroupOwnership of " + group.get() + " was deleted");
-            }
-            return;
-        }
-        Ownership next = StoredState.read(change.now());
-        Ownership before =
-                change.before() == null ? Ownership.unclaimed() : StoredState.read(change.before());
-        long began =
-                failover(next)
-                        .map(f -> StoredState.micros(f.text("metadata", "creationTimestamp")))
-                        .orElse(now.getAsLong());
-        recovery.check(group.get(), before, next, began);
-        holder(group.get(), before, next);
-        lock(group.get(), change, before, next);
+                    "LockOutlastsOperation",
+                    group + " was taken from " + f.key() + ", which is still in progress"));
+    if (next.lock().isEmpty()) {
+      return;
     }
+    Lock taken = next.lock().get();
+    failover(change, taken)
+        .filter(f -> f.at("spec", "dryRun").asBoolean())
+        .ifPresent(
+            f -> found.accept("DryRunTakesNoLock", f.key() + " is a dry run and locked " + group));
+    Optional<HistoryEntry> own =
+        next.history().stream().filter(p -> p.uid().equals(taken.uid())).findFirst();
+    boolean twice =
+        own.isPresent()
+            && before.history().stream()
+                .anyMatch(
+                    p ->
+                        p.origin().equals(own.get().origin()) && p.name().equals(own.get().name()));
+    if (twice) {
+      found.accept("FailoverRunsOnce", own.get().displayName() + " ran a second time");
+    }
+  }
 
-    private void holder(Group group, Ownership before, Ownership next) {
-        if (before.owner().equals(next.owner())) {
-            followed(group, before, next);
-            return;
-        }
-        switch (next.owner()) {
-            case Owner.Unclaimed() -> {
-                // The record of a group that a user has deleted keeps only its history.
-                if (!truth.users().hasReset(group) || truth.isDefined(group)) {
-                    found.accept(
-                            "FencingComesFirst",
-                            group + " was " + before.owner() + " and now has no active site");
-                }
-            }
-            case Owner.Moving(var from, _) -> {
-                boolean leftBetween =
-                        before.owner() instanceof Owner.Moving(var was, _)
-                                && was.equals(from)
-                                && isEmergency(next);
-                if (!before.owner().isAt(from) && !leftBetween) {
-                    found.accept(
-                            "FencingComesFirst",
-                            "started fencing " + group + ", which was " + before.owner());
-                }
-            }
-            case Owner.At(var at) -> {
-                heldSince.put(group, now.getAsLong());
-                if (before.owner() instanceof Owner.At) {
-                    found.accept(
-                            "FencingComesFirst",
-                            group + " was transferred to " + at + " without fencing the source");
-                } else if (before.owner() instanceof Owner.Moving(var from, var to)
-                        && to.equals(at)) {
-                    granted(group, went(group, next), next, from.name(), to.name());
-                }
-            }
-        }
-    }
-
-    /** VMs that were not recovered are transferred separately, under the same rules. */
-    private void followed(Group group, Ownership before, Ownership next) {
-        if (!(next.owner() instanceof Owner.At(var at)) || next.lock().isEmpty()) {
-            return;
-        }
-        List<Machine> followers =
-                went(group, next).stream()
-                        .filter(m -> before.notRecovered().contains(m.name()))
-                        .filter(m -> truth.isMember(group, m))
-                        .toList();
-        Stream.of(World.EAST, World.WEST)
-                .filter(site -> !site.equals(at.name()) && !followers.isEmpty())
-                .forEach(from -> granted(group, followers, next, from, at.name()));
-    }
-
-    private void granted(
-            Group group, List<Machine> machines, Ownership next, String from, String to) {
-        if (isEmergency(next)) {
-            grantedInEmergency(group, machines, next, from, to);
-        } else {
-            granted(group, machines, from, to);
-        }
-    }
-
-    private List<Machine> went(Group group, Ownership next) {
-        return members(group).stream()
-                .filter(m -> !next.notRecovered().contains(m.name()))
-                .toList();
-    }
-
-    /**
-     * When ownership is transferred, no VM at the source can write, and the target has all data.
-     */
-    private void granted(Group group, List<Machine> machines, String from, String to) {
-        boolean excused = writes.disturbed(group, from);
-        for (Machine machine : machines) {
-            world.guests(machine)
-                    .filter(g -> g.site().equals(from) && !g.isOff())
-                    .filter(g -> !writes.excused(g))
-                    .map(Guest::toString)
-                    .findFirst()
-                    .ifPresent(
-                            g ->
-                                    found.accept(
-                                            "SingleWriter",
-                                            "ownership was transferred to "
-                                                    + to
-                                                    + " while "
-                                                    + g
-                                                    + " is running"));
-            if (truth.isMember(group, machine)
-                    && !truth.listed(from, group.namespace(), machine.name())) {
-                found.accept(
-                        "FenceIsEnforced",
-                        "ownership was transferred to "
-                                + to
-                                + " while "
-                                + machine
-                                + " is not fenced");
-            }
-            if (!excused) {
-                complete(machine, to);
-            }
-        }
-    }
-
-    private List<Machine> members(Group group) {
-        return group.machines().stream().filter(m -> !truth.hasLeft(group, m)).toList();
-    }
-
-    private boolean isEmergency(Ownership ownership) {
-        return failover(ownership)
-                .filter(f -> f.text("spec", "failoverType").equals("emergency"))
-                .isPresent();
-    }
-
-    /** The Failover that has the lock. */
-    private Optional<Stored> failover(Ownership ownership) {
-        return ownership
-                .lock()
-                .flatMap(
-                        lock ->
-                                world.at(World.QUORUM)
-                                        .list(ResourceKind.FAILOVER, null)
-                                        .filter(f -> f.uid().equals(lock.uid()))
-                                        .findFirst());
-    }
-
-    /**
-     * When ownership is transferred in an emergency, the target's disks are usable. No VM at the
-     * source can write, unless a user falsely confirmed that and the Failover records the override.
-     */
-    private void grantedInEmergency(
-            Group group, List<Machine> machines, Ownership next, String from, String to) {
-        Stored failover = failover(next).orElseThrow();
-        boolean confirmed = truth.users().confirmation(failover.uid()).isPresent();
-        boolean recorded =
-                failover.at("status", "conditions")
-                        .findValuesAsText("type")
-                        .contains("SafetyOverridden");
-        for (Machine machine : machines) {
-            Optional<Guest> alive =
-                    world.kubeVirt(from)
-                            .guest(machine)
-                            .filter(g -> !g.isOff() && !writes.excused(g));
-            if (confirmed && recorded) {
-                confirmations.confirmedOff(machine, from);
-            } else if (alive.filter(Guest::canWrite).isPresent()) {
-                found.accept(
-                        "SingleWriter",
-                        "ownership was transferred to "
-                                + to
-                                + " while "
-                                + alive.get()
-                                + " can write");
-            }
-            if (!writes.disturbed(group, from)) {
-                upToDate(machine, to);
-            }
-        }
-        loss.granted(failover.uid(), group, machines, from, to);
-    }
-
-    private void upToDate(Machine machine, String to) {
-        for (String claim : machine.claims()) {
-            if (truth.knownDisk(machine, claim).replicas().stream()
-                    .filter(r -> r.site().equals(to))
-                    .noneMatch(r -> r.upToDateSince(now.getAsLong() - STILL_BELIEVED))) {
-                found.accept(
-                        "TargetHasAllWrites",
-                        "ownership was transferred to "
-                                + to
-                                + " without a usable disk for "
-                                + machine);
-            }
-        }
-    }
-
-    private void complete(Machine machine, String to) {
-        for (String claim : machine.claims()) {
-            DrbdResource resource = truth.knownDisk(machine, claim);
-            if (resource.replicas().stream()
-                    .filter(r -> r.site().equals(to))
-                    .noneMatch(Replica::complete)) {
-                List<String> all = resource.replicas().stream().map(Replica::described).toList();
-                found.accept(
-                        "TargetHasAllWrites",
-                        "ownership was transferred to "
-                                + to
-                                + ", which is missing data of "
-                                + machine
-                                + ": "
-                                + all);
-            }
-        }
-    }
-
-    /**
-     * A lock is released only after its Failover has ended, and only a Failover that may take the
-     * lock does so.
-     */
-    private void lock(Group group, Change change, Ownership before, Ownership next) {
-        if (before.lock().equals(next.lock())) {
-            return;
-        }
-        before.lock()
-                .flatMap(lock -> failover(change, lock))
-                .filter(f -> f.text("status", "state").isEmpty())
-                .ifPresent(
-                        f ->
-                                found.accept(
-                                        "LockOutlastsOperation",
-                                        group
-                                                + " was taken from "
-                                                + f.key()
-                                                + ", which is still in progress"));
-        if (next.lock().isEmpty()) {
-            return;
-        }
-        Lock taken = next.lock().get();
-        failover(change, taken)
-                .filter(f -> f.at("spec", "dryRun").asBoolean())
-                .ifPresent(
-                        f ->
-                                found.accept(
-                                        "DryRunTakesNoLock",
-                                        f.key() + " is a dry run and locked " + group));
-        Optional<HistoryEntry> own =
-                next.history().stream().filter(p -> p.uid().equals(taken.uid())).findFirst();
-        boolean twice =
-                own.isPresent()
-                        && before.history().stream()
-                                .anyMatch(
-                                        p ->
-                                                p.origin().equals(own.get().origin())
-                                                        && p.name().equals(own.get().name()));
-        if (twice) {
-            found.accept("FailoverRunsOnce", own.get().displayName() + " ran a second time");
-        }
-    }
-
-    private Optional<Stored> failover(Change change, Lock lock) {
-        return world.at(World.QUORUM)
-                .get(ResourceKind.FAILOVER, change.key().namespace(), lock.failover())
-                .filter(f -> f.uid().equals(lock.uid()));
-    }
+  private Optional<Stored> failover(Change change, Lock lock) {
+    return world
+        .at(World.QUORUM)
+        .get(ResourceKind.FAILOVER, change.key().namespace(), lock.failover())
+        .filter(f -> f.uid().equals(lock.uid()));
+  }
 }

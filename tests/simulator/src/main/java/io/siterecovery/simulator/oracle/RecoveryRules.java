@@ -19,101 +19,100 @@ import java.util.stream.Stream;
  * own excuse.
  */
 final class RecoveryRules {
-    /** A decision may rest on facts that are this old. */
-    private static final long STALE = 90 * EventQueue.SECOND;
+  /** A decision may rest on facts that are this old. */
+  private static final long STALE = 90 * EventQueue.SECOND;
 
-    private static final long TIME_TO_SYNC = 10 * EventQueue.SECOND;
+  private static final long TIME_TO_SYNC = 10 * EventQueue.SECOND;
 
-    private final World world;
-    private final StoredState truth;
-    private final BiConsumer<String, String> found;
+  private final World world;
+  private final StoredState truth;
+  private final BiConsumer<String, String> found;
 
-    RecoveryRules(World world, StoredState truth, BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.found = found;
+  RecoveryRules(World world, StoredState truth, BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.found = found;
+  }
+
+  /**
+   * Checks the VMs that a write of a GroupOwnership adds to the list.
+   *
+   * @param began when the Failover that has the lock was created; the present if there is none
+   */
+  void check(Group group, Ownership before, Ownership next, long began) {
+    String site = next.owner().home().map(ClusterId::name).orElse("");
+    for (Machine machine : group.machines()) {
+      boolean added =
+          next.notRecovered().contains(machine.name())
+              && !before.notRecovered().contains(machine.name());
+      if (added && !hasCause(machine, site, began - STALE)) {
+        found.accept(
+            "NotRecoveredHasACause",
+            "%s is listed as not recovered at %s, but nothing prevents it from running"
+                .formatted(machine, site));
+      }
     }
+  }
 
-    /**
-     * Checks the VMs that a write of a GroupOwnership adds to the list.
-     *
-     * @param began when the Failover that has the lock was created; the present if there is none
-     */
-    void check(Group group, Ownership before, Ownership next, long began) {
-        String site = next.owner().home().map(ClusterId::name).orElse("");
-        for (Machine machine : group.machines()) {
-            boolean added =
-                    next.notRecovered().contains(machine.name())
-                            && !before.notRecovered().contains(machine.name());
-            if (added && !hasCause(machine, site, began - STALE)) {
-                found.accept(
-                        "NotRecoveredHasACause",
-                        "%s is listed as not recovered at %s, but nothing prevents it from running"
-                                .formatted(machine, site));
-            }
-        }
-    }
+  private boolean hasCause(Machine machine, String site, long since) {
+    UserActions users = truth.users();
+    return users.hasChangedSince(machine, since)
+        || users.hasUnlisted(machine)
+        || users.hasUnmarked(machine)
+        || (users.hasDeletedPvcOf(machine) && lacksPvc(machine))
+        || wasLostBeforeSync(machine, site)
+        || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
+        || machine.claims().stream()
+            .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
+  }
 
-    private boolean hasCause(Machine machine, String site, long since) {
-        UserActions users = truth.users();
-        return users.hasChangedSince(machine, since)
-                || users.hasUnlisted(machine)
-                || users.hasUnmarked(machine)
-                || (users.hasDeletedPvcOf(machine) && lacksPvc(machine))
-                || wasLostBeforeSync(machine, site)
-                || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
-                || machine.claims().stream()
-                        .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
-    }
+  /** A deleted PVC is a cause only for as long as a site lacks it or still deletes it. */
+  private boolean lacksPvc(Machine machine) {
+    return Stream.of(World.EAST, World.WEST).anyMatch(site -> lacksPvc(machine, site));
+  }
 
-    /** A deleted PVC is a cause only for as long as a site lacks it or still deletes it. */
-    private boolean lacksPvc(Machine machine) {
-        return Stream.of(World.EAST, World.WEST).anyMatch(site -> lacksPvc(machine, site));
-    }
+  private boolean lacksPvc(Machine machine, String site) {
+    return machine.claims().stream()
+        .anyMatch(pvc -> pvc(machine, pvc, site).filter(p -> !p.deleting()).isEmpty());
+  }
 
-    private boolean lacksPvc(Machine machine, String site) {
-        return machine.claims().stream()
-                .anyMatch(pvc -> pvc(machine, pvc, site).filter(p -> !p.deleting()).isEmpty());
-    }
+  private Optional<Stored> pvc(Machine machine, String name, String site) {
+    return world.at(site).get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), name);
+  }
 
-    private Optional<Stored> pvc(Machine machine, String name, String site) {
-        return world.at(site).get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), name);
-    }
+  /**
+   * A PVC is missing at the site, and the only site that has it became unreachable before there was
+   * time to sync it. Faults and an invalid group can take all of that time.
+   */
+  private boolean wasLostBeforeSync(Machine machine, String site) {
+    String source = site.equals(World.EAST) ? World.WEST : World.EAST;
+    boolean hindered =
+        world.mayDelayFacts()
+            || truth
+                .groupOf(machine.namespace(), machine.name())
+                .filter(truth::isInvalid)
+                .isPresent();
+    return !world.reaches(source)
+        && machine.claims().stream()
+            .filter(name -> pvc(machine, name, site).isEmpty())
+            .anyMatch(
+                name ->
+                    hindered
+                        || pvc(machine, name, source)
+                            .filter(p -> wasSyncable(p, source))
+                            .isEmpty());
+  }
 
-    /**
-     * A PVC is missing at the site, and the only site that has it became unreachable before there
-     * was time to sync it. Faults and an invalid group can take all of that time.
-     */
-    private boolean wasLostBeforeSync(Machine machine, String site) {
-        String source = site.equals(World.EAST) ? World.WEST : World.EAST;
-        boolean hindered =
-                world.mayDelayFacts()
-                        || truth.groupOf(machine.namespace(), machine.name())
-                                .filter(truth::isInvalid)
-                                .isPresent();
-        return !world.reaches(source)
-                && machine.claims().stream()
-                        .filter(name -> pvc(machine, name, site).isEmpty())
-                        .anyMatch(
-                                name ->
-                                        hindered
-                                                || pvc(machine, name, source)
-                                                        .filter(p -> wasSyncable(p, source))
-                                                        .isEmpty());
-    }
+  private boolean wasSyncable(Stored pvc, String source) {
+    long created = StoredState.micros(pvc.text("metadata", "creationTimestamp"));
+    return world.unreachedSince(source) - created > TIME_TO_SYNC;
+  }
 
-    private boolean wasSyncable(Stored pvc, String source) {
-        long created = StoredState.micros(pvc.text("metadata", "creationTimestamp"));
-        return world.unreachedSince(source) - created > TIME_TO_SYNC;
-    }
-
-    /** A guest at the other site that does not shut down, or that cannot be told to. */
-    private boolean isInTheWay(Guest guest, String site) {
-        return !guest.site().equals(site)
-                && (guest.isStubborn()
-                        || guest.isBlocked()
-                        || (guest.isOff()
-                                ? world.reaches(guest.site())
-                                : !world.reaches(guest.site())));
-    }
+  /** A guest at the other site that does not shut down, or that cannot be told to. */
+  private boolean isInTheWay(Guest guest, String site) {
+    return !guest.site().equals(site)
+        && (guest.isStubborn()
+            || guest.isBlocked()
+            || (guest.isOff() ? world.reaches(guest.site()) : !world.reaches(guest.site())));
+  }
 }

@@ -31,449 +31,427 @@ import java.util.stream.Stream;
  */
 public final class RescueRules {
 
-    /** Time for a rejected request, a retry, verifying replication and starting the VM. */
-    private static final long SOON = 90 * EventQueue.SECOND;
+  /** Time for a rejected request, a retry, verifying replication and starting the VM. */
+  private static final long SOON = 90 * EventQueue.SECOND;
 
-    /**
-     * Time from the transfer of ownership until a VM is started: a few calls to a reachable site.
-     */
-    private static final long AT_ONCE = 4 * EventQueue.SECOND;
+  /** Time from the transfer of ownership until a VM is started: a few calls to a reachable site. */
+  private static final long AT_ONCE = 4 * EventQueue.SECOND;
 
-    /** The interval of probes after a failure, and the deadline of one. */
-    private static final long NEXT_PROBE = 3 * EventQueue.SECOND;
+  /** The interval of probes after a failure, and the deadline of one. */
+  private static final long NEXT_PROBE = 3 * EventQueue.SECOND;
 
-    /**
-     * A reachable API server is probed again after ten seconds. Until then the control plane may
-     * assume that it is still reachable.
-     */
-    private static final long TIME_TO_DETECT_OUTAGE = 15 * EventQueue.SECOND;
+  /**
+   * A reachable API server is probed again after ten seconds. Until then the control plane may
+   * assume that it is still reachable.
+   */
+  private static final long TIME_TO_DETECT_OUTAGE = 15 * EventQueue.SECOND;
 
-    private static final String NOT_NOTICED = "DRBD has not noticed the loss yet";
-    private static final String STARTING_UP = "a node with its data is starting up";
+  private static final String NOT_NOTICED = "DRBD has not noticed the loss yet";
+  private static final String STARTING_UP = "a node with its data is starting up";
 
-    /** Obstacles that end automatically. The lost site does not return before that. */
-    private static final Set<String> PASSING = Set.of(NOT_NOTICED, STARTING_UP);
+  /** Obstacles that end automatically. The lost site does not return before that. */
+  private static final Set<String> PASSING = Set.of(NOT_NOTICED, STARTING_UP);
 
-    private final World world;
-    private final StoredState truth;
-    private final LongSupplier time;
-    private final RunTrace trace;
-    private final BiConsumer<String, String> found;
-    private final Map<Machine, Long> able = new HashMap<>();
-    private final Map<Machine, Long> granted = new HashMap<>();
-    private final Map<Machine, String> reported = new HashMap<>();
-    private final Map<Group, List<String>> edits = new HashMap<>();
-    private final Map<Group, Boolean> dryRunPassed = new HashMap<>();
-    private String target = "";
-    private long began;
-    private boolean wasCalm;
+  private final World world;
+  private final StoredState truth;
+  private final LongSupplier time;
+  private final RunTrace trace;
+  private final BiConsumer<String, String> found;
+  private final Map<Machine, Long> able = new HashMap<>();
+  private final Map<Machine, Long> granted = new HashMap<>();
+  private final Map<Machine, String> reported = new HashMap<>();
+  private final Map<Group, List<String>> edits = new HashMap<>();
+  private final Map<Group, Boolean> dryRunPassed = new HashMap<>();
+  private String target = "";
+  private long began;
+  private boolean wasCalm;
 
-    RescueRules(
-            World world,
-            StoredState truth,
-            LongSupplier time,
-            RunTrace trace,
-            BiConsumer<String, String> found) {
-        this.world = world;
-        this.truth = truth;
-        this.time = time;
-        this.trace = trace;
-        this.found = found;
+  RescueRules(
+      World world,
+      StoredState truth,
+      LongSupplier time,
+      RunTrace trace,
+      BiConsumer<String, String> found) {
+    this.world = world;
+    this.truth = truth;
+    this.time = time;
+    this.trace = trace;
+    this.found = found;
+  }
+
+  /**
+   * From now on, all VMs that can run at the remaining site must run there.
+   *
+   * @param lostAt when the other site was lost
+   * @param calm whether no other fault occurred earlier, so that each group was observed running
+   */
+  public void begin(String site, long lostAt, boolean calm) {
+    target = site;
+    granted.clear();
+    began = Math.max(time.getAsLong(), lostAt + TIME_TO_DETECT_OUTAGE);
+    wasCalm = calm;
+  }
+
+  public void end() {
+    target = "";
+  }
+
+  /** A user has edited this list at the remaining site. */
+  public void edited(Group group, List<String> members) {
+    edits.put(group, members);
+  }
+
+  /** A user has deleted a PVC that is in use, so stopping the VM would destroy its disk. */
+  public void deleted(Group group, Machine machine, String claim) {
+    if (!truth.isMember(group, machine) || !machineRuns(machine)) {
+      return;
     }
-
-    /**
-     * From now on, all VMs that can run at the remaining site must run there.
-     *
-     * @param lostAt when the other site was lost
-     * @param calm whether no other fault occurred earlier, so that each group was observed running
-     */
-    public void begin(String site, long lostAt, boolean calm) {
-        target = site;
-        granted.clear();
-        began = Math.max(time.getAsLong(), lostAt + TIME_TO_DETECT_OUTAGE);
-        wasCalm = calm;
+    boolean reported =
+        truth.definitions(group).stream()
+            .map(d -> d.at("status").toString())
+            .anyMatch(
+                status -> status.contains("PVC " + claim) && status.contains("is being deleted"));
+    if (!reported) {
+      found.accept(
+          "PvcDeletionIsReported",
+          group + " does not report that PVC " + claim + " is being deleted");
     }
+  }
 
-    public void end() {
-        target = "";
-    }
+  private boolean machineRuns(Machine machine) {
+    return world.guests(machine).anyMatch(Guest::isRunning);
+  }
 
-    /** A user has edited this list at the remaining site. */
-    public void edited(Group group, List<String> members) {
-        edits.put(group, members);
-    }
-
-    /** A user has deleted a PVC that is in use, so stopping the VM would destroy its disk. */
-    public void deleted(Group group, Machine machine, String claim) {
-        if (!truth.isMember(group, machine) || !machineRuns(machine)) {
-            return;
-        }
-        boolean reported =
-                truth.definitions(group).stream()
-                        .map(d -> d.at("status").toString())
-                        .anyMatch(
-                                status ->
-                                        status.contains("PVC " + claim)
-                                                && status.contains("is being deleted"));
-        if (!reported) {
-            found.accept(
-                    "PvcDeletionIsReported",
-                    group + " does not report that PVC " + claim + " is being deleted");
-        }
-    }
-
-    private boolean machineRuns(Machine machine) {
-        return world.guests(machine).anyMatch(Guest::isRunning);
-    }
-
-    /**
-     * At the end, each object of the group has the spec that users wrote last. A conflicting or
-     * invalid spec stays as the user wrote it.
-     */
-    public void check() {
-        edits.forEach(
-                (group, members) ->
-                        truth.definitions(group).stream()
-                                .filter(d -> !StoredState.names(d).equals(members))
-                                .filter(d -> !isContested(group, d))
-                                .filter(d -> !truth.isReportedInvalid(group, d))
-                                .findFirst()
-                                .ifPresent(
-                                        d ->
-                                                found.accept(
-                                                        "EditsReachBothSites",
-                                                        "%s on %s lists %s, but users last wrote %s"
-                                                                .formatted(
-                                                                        d.key(),
-                                                                        d.uid(),
-                                                                        StoredState.names(d),
-                                                                        members))));
-    }
-
-    private boolean isContested(Group group, Stored definition) {
-        return truth.users().haveContested(group)
-                && definition.at("status").toString().contains("Contested");
-    }
-
-    /** A user's later edit takes precedence, whichever site it was made at. */
-    private void listed(Change change) {
-        Stored now = change.now();
-        if (now == null
-                || change.before() == null
-                || !change.author().human()
-                || !change.key().kind().equals(ResourceKind.PROTECTION_GROUP)
-                || StoredState.names(now).equals(StoredState.names(change.before()))) {
-            return;
-        }
-        edits.keySet().stream()
-                .filter(group -> StoredState.isOf(group, now))
+  /**
+   * At the end, each object of the group has the spec that users wrote last. A conflicting or
+   * invalid spec stays as the user wrote it.
+   */
+  public void check() {
+    edits.forEach(
+        (group, members) ->
+            truth.definitions(group).stream()
+                .filter(d -> !StoredState.names(d).equals(members))
+                .filter(d -> !isContested(group, d))
+                .filter(d -> !truth.isReportedInvalid(group, d))
                 .findFirst()
-                .ifPresent(group -> edits.put(group, StoredState.names(now)));
-    }
+                .ifPresent(
+                    d ->
+                        found.accept(
+                            "EditsReachBothSites",
+                            "%s on %s lists %s, but users last wrote %s"
+                                .formatted(d.key(), d.uid(), StoredState.names(d), members))));
+  }
 
-    /** One request must be enough: it may be slow, but must not give up on recoverable VMs. */
-    void landed(Change change) {
-        listed(change);
-        Stored now = change.now();
-        if (target.isEmpty()
-                || now == null
-                || !change.key().kind().equals(ResourceKind.FAILOVER)
-                || !change.server().name().equals(World.QUORUM)
-                || !now.text("spec", "force").equals("true")
-                || StoredState.micros(now.text("metadata", "creationTimestamp")) < began) {
-            return;
-        }
-        boolean ends =
-                !now.text("status", "state").isEmpty()
-                        && (change.before() == null
-                                || change.before().text("status", "state").isEmpty());
-        if (ends) {
-            world.layout().groups().stream()
-                    .filter(g -> now.key().namespace().equals("dr-" + g.deployment()))
-                    .filter(g -> now.text("spec", "protectionGroup").equals(g.name()))
-                    .findFirst()
-                    .ifPresent(g -> ended(g, now));
-        }
-    }
+  private boolean isContested(Group group, Stored definition) {
+    return truth.users().haveContested(group)
+        && definition.at("status").toString().contains("Contested");
+  }
 
-    private void ended(Group group, Stored failover) {
-        boolean failed = failover.text("status", "state").equals("Failed");
-        if (failover.at("spec", "dryRun").asBoolean()) {
-            dryRunPassed.put(group, !failed);
-            return;
-        }
-        boolean promised = dryRunPassed.getOrDefault(group, false);
-        dryRunPassed.remove(group);
-        if (failed && promised) {
-            found.accept(
-                    "DryRunPredictsResult",
-                    "the dry run passed, but %s failed: %s"
-                            .formatted(failover.key().name(), failover.text("status", "message")));
-        }
-        // An earlier operation may still be finishing. The operator retries afterwards.
-        boolean busy =
-                truth.ownership(group)
-                        .flatMap(Ownership::lock)
-                        .filter(lock -> !lock.uid().equals(failover.uid()))
-                        .isPresent();
-        // An API server that has recovered counts as unreachable until its next probe.
-        boolean unprobed =
-                failover.text("status", "operation", "refusalReason").equals("ApiOnlyDown")
-                        && world.hasOutageEndedWithin(NEXT_PROBE);
-        group.machines().stream()
-                .filter(_ -> !busy && !unprobed)
-                .filter(m -> failed && !runs(m) && obstacle(group, m).isEmpty())
-                .findFirst()
-                .ifPresent(m -> refused(m, failover));
+  /** A user's later edit takes precedence, whichever site it was made at. */
+  private void listed(Change change) {
+    Stored now = change.now();
+    if (now == null
+        || change.before() == null
+        || !change.author().human()
+        || !change.key().kind().equals(ResourceKind.PROTECTION_GROUP)
+        || StoredState.names(now).equals(StoredState.names(change.before()))) {
+      return;
     }
+    edits.keySet().stream()
+        .filter(group -> StoredState.isOf(group, now))
+        .findFirst()
+        .ifPresent(group -> edits.put(group, StoredState.names(now)));
+  }
 
-    private void refused(Machine machine, Stored failover) {
-        found.accept(
-                "NoNeedlessRefusal",
-                "%s could run on %s, but %s failed: %s"
-                        .formatted(
-                                machine,
-                                target,
-                                failover.key().name(),
-                                failover.text("status", "message")));
+  /** One request must be enough: it may be slow, but must not give up on recoverable VMs. */
+  void landed(Change change) {
+    listed(change);
+    Stored now = change.now();
+    if (target.isEmpty()
+        || now == null
+        || !change.key().kind().equals(ResourceKind.FAILOVER)
+        || !change.server().name().equals(World.QUORUM)
+        || !now.text("spec", "force").equals("true")
+        || StoredState.micros(now.text("metadata", "creationTimestamp")) < began) {
+      return;
     }
+    boolean ends =
+        !now.text("status", "state").isEmpty()
+            && (change.before() == null || change.before().text("status", "state").isEmpty());
+    if (ends) {
+      world.layout().groups().stream()
+          .filter(g -> now.key().namespace().equals("dr-" + g.deployment()))
+          .filter(g -> now.text("spec", "protectionGroup").equals(g.name()))
+          .findFirst()
+          .ifPresent(g -> ended(g, now));
+    }
+  }
 
-    /**
-     * Checks all VMs from time to time.
-     *
-     * @return whether every recoverable VM is running
-     */
-    public boolean checkStep() {
-        boolean all = true;
-        for (Group group : world.layout().groups()) {
-            for (Machine machine : group.machines()) {
-                all &= checkStep(group, machine);
-            }
-        }
-        return all;
+  private void ended(Group group, Stored failover) {
+    boolean failed = failover.text("status", "state").equals("Failed");
+    if (failover.at("spec", "dryRun").asBoolean()) {
+      dryRunPassed.put(group, !failed);
+      return;
     }
+    boolean promised = dryRunPassed.getOrDefault(group, false);
+    dryRunPassed.remove(group);
+    if (failed && promised) {
+      found.accept(
+          "DryRunPredictsResult",
+          "the dry run passed, but %s failed: %s"
+              .formatted(failover.key().name(), failover.text("status", "message")));
+    }
+    // An earlier operation may still be finishing. The operator retries afterwards.
+    boolean busy =
+        truth
+            .ownership(group)
+            .flatMap(Ownership::lock)
+            .filter(lock -> !lock.uid().equals(failover.uid()))
+            .isPresent();
+    // An API server that has recovered counts as unreachable until its next probe.
+    boolean unprobed =
+        failover.text("status", "operation", "refusalReason").equals("ApiOnlyDown")
+            && world.hasOutageEndedWithin(NEXT_PROBE);
+    group.machines().stream()
+        .filter(_ -> !busy && !unprobed)
+        .filter(m -> failed && !runs(m) && obstacle(group, m).isEmpty())
+        .findFirst()
+        .ifPresent(m -> refused(m, failover));
+  }
 
-    private boolean checkStep(Group group, Machine machine) {
-        if (runs(machine)) {
-            able.remove(machine);
-            return true;
-        }
-        Optional<String> obstacle = obstacle(group, machine);
-        if (obstacle.isPresent()) {
-            able.remove(machine);
-            if (!obstacle.get().equals(reported.put(machine, obstacle.get()))) {
-                trace.log("oracle", () -> machine + " cannot be recovered: " + obstacle.get());
-            }
-            return !PASSING.contains(obstacle.get());
-        }
-        long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
-        if (time.getAsLong() - since > SOON) {
-            found.accept(
-                    "RecoverableVmsRun",
-                    "%s could run on %s but is not running: %s"
-                            .formatted(machine, target, lastStatusMessage(group)));
-        }
-        if (truth.heldAt(group, target)) {
-            startsAtOnce(group, machine, since);
-        }
-        return false;
-    }
+  private void refused(Machine machine, Stored failover) {
+    found.accept(
+        "NoNeedlessRefusal",
+        "%s could run on %s, but %s failed: %s"
+            .formatted(machine, target, failover.key().name(), failover.text("status", "message")));
+  }
 
-    /** An unreachable site must not delay VMs once this site owns their group. */
-    private void startsAtOnce(Group group, Machine machine, long ableSince) {
-        if (truth.isLeftBehind(group, machine)) {
-            granted.remove(machine);
-            return;
-        }
-        long since = granted.computeIfAbsent(machine, _ -> time.getAsLong());
-        if (ableSince < since
-                && time.getAsLong() - since > AT_ONCE
-                && world.kubeVirt(target).guest(machine).isEmpty()) {
-            found.accept(
-                    "VmsStartPromptly",
-                    "%s was transferred to %s %d s ago, but %s has not been started"
-                            .formatted(
-                                    group,
-                                    target,
-                                    (time.getAsLong() - since) / EventQueue.SECOND,
-                                    machine.name()));
-        }
+  /**
+   * Checks all VMs from time to time.
+   *
+   * @return whether every recoverable VM is running
+   */
+  public boolean checkStep() {
+    boolean all = true;
+    for (Group group : world.layout().groups()) {
+      for (Machine machine : group.machines()) {
+        all &= checkStep(group, machine);
+      }
     }
+    return all;
+  }
 
-    private boolean runs(Machine machine) {
-        return world.kubeVirt(target).guest(machine).filter(Guest::isRunning).isPresent();
+  private boolean checkStep(Group group, Machine machine) {
+    if (runs(machine)) {
+      able.remove(machine);
+      return true;
     }
+    Optional<String> obstacle = obstacle(group, machine);
+    if (obstacle.isPresent()) {
+      able.remove(machine);
+      if (!obstacle.get().equals(reported.put(machine, obstacle.get()))) {
+        trace.log("oracle", () -> machine + " cannot be recovered: " + obstacle.get());
+      }
+      return !PASSING.contains(obstacle.get());
+    }
+    long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
+    if (time.getAsLong() - since > SOON) {
+      found.accept(
+          "RecoverableVmsRun",
+          "%s could run on %s but is not running: %s"
+              .formatted(machine, target, lastStatusMessage(group)));
+    }
+    if (truth.heldAt(group, target)) {
+      startsAtOnce(group, machine, since);
+    }
+    return false;
+  }
 
-    /** The true reason why the VM cannot run there now; empty if it can. */
-    private Optional<String> obstacle(Group group, Machine machine) {
-        return fault(group, machine).or(() -> waits(group, machine));
+  /** An unreachable site must not delay VMs once this site owns their group. */
+  private void startsAtOnce(Group group, Machine machine, long ableSince) {
+    if (truth.isLeftBehind(group, machine)) {
+      granted.remove(machine);
+      return;
     }
+    long since = granted.computeIfAbsent(machine, _ -> time.getAsLong());
+    if (ableSince < since
+        && time.getAsLong() - since > AT_ONCE
+        && world.kubeVirt(target).guest(machine).isEmpty()) {
+      found.accept(
+          "VmsStartPromptly",
+          "%s was transferred to %s %d s ago, but %s has not been started"
+              .formatted(
+                  group, target, (time.getAsLong() - since) / EventQueue.SECOND, machine.name()));
+    }
+  }
 
-    /** The same, without the boot order. */
-    private Optional<String> fault(Group group, Machine machine) {
-        List<String> edited = edits.get(group);
-        boolean listed =
-                edited == null ? truth.isMember(group, machine) : edited.contains(machine.name());
-        if (!listed) {
-            return Optional.of("the group does not list it");
-        }
-        if (!truth.isDefined(group)) {
-            return Optional.of("its group was deleted");
-        }
-        if (truth.hasNoValidSpec(group)) {
-            return Optional.of("no valid spec of its group was ever synced");
-        }
-        if (lockedBefore(group)) {
-            return Optional.of("an earlier operation must finish first");
-        }
-        if (truth.unclaimed(group) && !wasCalm) {
-            return Optional.of("the active site of its group was never known");
-        }
-        Optional<String> alive = aliveElsewhere(group);
-        if (alive.isPresent()) {
-            return alive;
-        }
-        if (world.guests(machine).anyMatch(g -> g.isStubborn() && !g.isOff())) {
-            return Optional.of("one of its guests is not shutting down");
-        }
-        // The VMI of this name remains until the host is back, or until Kubernetes is told that the
-        // host is off.
-        if (world.kubeVirt(target).guest(machine).filter(Guest::isOff).isPresent()) {
-            return Optional.of("its host failed while it was running there");
-        }
-        return undefined(machine).or(() -> oldClaims(machine)).or(() -> disks(machine));
-    }
+  private boolean runs(Machine machine) {
+    return world.kubeVirt(target).guest(machine).filter(Guest::isRunning).isPresent();
+  }
 
-    private boolean lockedBefore(Group group) {
-        return truth.ownership(group)
-                .flatMap(Ownership::lock)
-                .flatMap(
-                        lock ->
-                                world.at(World.QUORUM)
-                                        .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
-                                        .filter(f -> f.uid().equals(lock.uid()))
-                                        .findFirst())
-                .filter(f -> made(f) < began)
-                .filter(
-                        f ->
-                                !f.text("spec", "failoverType").equals("emergency")
-                                        || !f.text("spec", "targetCluster").equals(target))
-                .isPresent();
-    }
+  /** The true reason why the VM cannot run there now; empty if it can. */
+  private Optional<String> obstacle(Group group, Machine machine) {
+    return fault(group, machine).or(() -> waits(group, machine));
+  }
 
-    /** VMs at an isolated site cannot be stopped, so their group must not fail over. */
-    private Optional<String> aliveElsewhere(Group group) {
-        return group.machines().stream()
-                .flatMap(world::guests)
-                .filter(g -> !g.site().equals(target) && !g.isOff())
-                .filter(g -> !world.reaches(g.site()) || g.isStubborn())
-                .findFirst()
-                .map(g -> g + " is still running");
+  /** The same, without the boot order. */
+  private Optional<String> fault(Group group, Machine machine) {
+    List<String> edited = edits.get(group);
+    boolean listed =
+        edited == null ? truth.isMember(group, machine) : edited.contains(machine.name());
+    if (!listed) {
+      return Optional.of("the group does not list it");
     }
+    if (!truth.isDefined(group)) {
+      return Optional.of("its group was deleted");
+    }
+    if (truth.hasNoValidSpec(group)) {
+      return Optional.of("no valid spec of its group was ever synced");
+    }
+    if (lockedBefore(group)) {
+      return Optional.of("an earlier operation must finish first");
+    }
+    if (truth.unclaimed(group) && !wasCalm) {
+      return Optional.of("the active site of its group was never known");
+    }
+    Optional<String> alive = aliveElsewhere(group);
+    if (alive.isPresent()) {
+      return alive;
+    }
+    if (world.guests(machine).anyMatch(g -> g.isStubborn() && !g.isOff())) {
+      return Optional.of("one of its guests is not shutting down");
+    }
+    // The VMI of this name remains until the host is back, or until Kubernetes is told that the
+    // host is off.
+    if (world.kubeVirt(target).guest(machine).filter(Guest::isOff).isPresent()) {
+      return Optional.of("its host failed while it was running there");
+    }
+    return undefined(machine).or(() -> oldClaims(machine)).or(() -> disks(machine));
+  }
 
-    private Optional<String> undefined(Machine machine) {
-        boolean defined =
-                isThere(ResourceKind.VIRTUAL_MACHINE, machine, machine.name())
-                        && machine.claims().stream()
-                                .allMatch(
-                                        claim ->
-                                                isThere(
-                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                        machine,
-                                                        claim));
-        return defined ? Optional.empty() : Optional.of("some of its resources are missing there");
-    }
+  private boolean lockedBefore(Group group) {
+    return truth
+        .ownership(group)
+        .flatMap(Ownership::lock)
+        .flatMap(
+            lock ->
+                world
+                    .at(World.QUORUM)
+                    .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
+                    .filter(f -> f.uid().equals(lock.uid()))
+                    .findFirst())
+        .filter(f -> made(f) < began)
+        .filter(
+            f ->
+                !f.text("spec", "failoverType").equals("emergency")
+                    || !f.text("spec", "targetCluster").equals(target))
+        .isPresent();
+  }
 
-    private boolean isThere(ResourceKind kind, Machine machine, String name) {
-        return world.at(target)
-                .get(kind, machine.namespace(), name)
-                .filter(object -> !object.deleting())
-                .isPresent();
-    }
+  /** VMs at an isolated site cannot be stopped, so their group must not fail over. */
+  private Optional<String> aliveElsewhere(Group group) {
+    return group.machines().stream()
+        .flatMap(world::guests)
+        .filter(g -> !g.site().equals(target) && !g.isOff())
+        .filter(g -> !world.reaches(g.site()) || g.isStubborn())
+        .findFirst()
+        .map(g -> g + " is still running");
+  }
 
-    /** VMs that were recreated too late to be synced. */
-    private Optional<String> oldClaims(Machine machine) {
-        return machine.claims().stream()
-                .filter(
-                        claim ->
-                                world.volume(target, machine, claim)
-                                        .filter(v -> v.equals(world.disk(machine, claim).name()))
-                                        .isEmpty())
-                .findFirst()
-                .map(claim -> "PVC " + claim + " does not refer to its disk there");
-    }
+  private Optional<String> undefined(Machine machine) {
+    boolean defined =
+        isThere(ResourceKind.VIRTUAL_MACHINE, machine, machine.name())
+            && machine.claims().stream()
+                .allMatch(claim -> isThere(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine, claim));
+    return defined ? Optional.empty() : Optional.of("some of its resources are missing there");
+  }
 
-    /** One node with good replicas of all its disks is enough. */
-    private Optional<String> disks(Machine machine) {
-        List<DrbdResource> disks =
-                machine.claims().stream().map(claim -> world.disk(machine, claim)).toList();
-        if (disks.stream().anyMatch(DrbdResource::hasDeadLink)) {
-            return Optional.of(NOT_NOTICED);
-        }
-        if (disks.stream().anyMatch(DrbdResource::isApart)) {
-            return Optional.of("its disks have diverged");
-        }
-        List<String> nodes =
-                world.layout().nodes(target).stream()
-                        .filter(
-                                node ->
-                                        disks.stream()
-                                                .allMatch(
-                                                        disk ->
-                                                                disk.isGoodOn(node)
-                                                                        && !isCutOffWithOlderData(
-                                                                                disk, node)))
-                        .toList();
-        if (nodes.stream().anyMatch(world.hosts()::isStartingUp)) {
-            return Optional.of(STARTING_UP);
-        }
-        return nodes.isEmpty() ? Optional.of("no node has its data") : Optional.empty();
-    }
+  private boolean isThere(ResourceKind kind, Machine machine, String name) {
+    return world
+        .at(target)
+        .get(kind, machine.namespace(), name)
+        .filter(object -> !object.deleting())
+        .isPresent();
+  }
 
-    /**
-     * The rule Older forbids a start from such a disk, even if the newer one is Outdated or is a
-     * peer from which the site is being resynced.
-     */
-    private boolean isCutOffWithOlderData(DrbdResource disk, String node) {
-        List<Replica> here =
-                disk.replicas().stream().filter(r -> r.site().equals(target) && r.isUp()).toList();
-        List<Replica> complete =
-                here.stream()
-                        .flatMap(
-                                r ->
-                                        r.disk() == DiskState.INCONSISTENT
-                                                ? r.livePeers()
-                                                : Stream.of(r))
-                        .filter(r -> r.disk() != DiskState.INCONSISTENT)
-                        .toList();
-        return here.stream()
-                .filter(own -> own.node().equals(node) && own.livePeers().findAny().isEmpty())
-                .anyMatch(own -> complete.stream().anyMatch(r -> r.content() > own.content()));
-    }
+  /** VMs that were recreated too late to be synced. */
+  private Optional<String> oldClaims(Machine machine) {
+    return machine.claims().stream()
+        .filter(
+            claim ->
+                world
+                    .volume(target, machine, claim)
+                    .filter(v -> v.equals(world.disk(machine, claim).name()))
+                    .isEmpty())
+        .findFirst()
+        .map(claim -> "PVC " + claim + " does not refer to its disk there");
+  }
 
-    /**
-     * A VM does not wait for VMs that cannot run, but it does wait for those that are booting or
-     * wait themselves.
-     */
-    private Optional<String> waits(Group group, Machine machine) {
-        return group.machines().stream()
-                .filter(machine::comesAfter)
-                .filter(m -> runs(m) || fault(group, m).isEmpty())
-                .filter(m -> world.kubeVirt(target).guest(m).filter(Guest::isReady).isEmpty())
-                .findFirst()
-                .map(m -> "it starts after " + m);
+  /** One node with good replicas of all its disks is enough. */
+  private Optional<String> disks(Machine machine) {
+    List<DrbdResource> disks =
+        machine.claims().stream().map(claim -> world.disk(machine, claim)).toList();
+    if (disks.stream().anyMatch(DrbdResource::hasDeadLink)) {
+      return Optional.of(NOT_NOTICED);
     }
+    if (disks.stream().anyMatch(DrbdResource::isApart)) {
+      return Optional.of("its disks have diverged");
+    }
+    List<String> nodes =
+        world.layout().nodes(target).stream()
+            .filter(
+                node ->
+                    disks.stream()
+                        .allMatch(
+                            disk -> disk.isGoodOn(node) && !isCutOffWithOlderData(disk, node)))
+            .toList();
+    if (nodes.stream().anyMatch(world.hosts()::isStartingUp)) {
+      return Optional.of(STARTING_UP);
+    }
+    return nodes.isEmpty() ? Optional.of("no node has its data") : Optional.empty();
+  }
 
-    private String lastStatusMessage(Group group) {
-        return world.at(World.QUORUM)
-                .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
-                .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
-                .max((a, b) -> Long.compare(made(a), made(b)))
-                .map(f -> f.key().name() + " " + f.text("status", "message"))
-                .orElse("no failover was requested");
-    }
+  /**
+   * The rule Older forbids a start from such a disk, even if the newer one is Outdated or is a peer
+   * from which the site is being resynced.
+   */
+  private boolean isCutOffWithOlderData(DrbdResource disk, String node) {
+    List<Replica> here =
+        disk.replicas().stream().filter(r -> r.site().equals(target) && r.isUp()).toList();
+    List<Replica> complete =
+        here.stream()
+            .flatMap(r -> r.disk() == DiskState.INCONSISTENT ? r.livePeers() : Stream.of(r))
+            .filter(r -> r.disk() != DiskState.INCONSISTENT)
+            .toList();
+    return here.stream()
+        .filter(own -> own.node().equals(node) && own.livePeers().findAny().isEmpty())
+        .anyMatch(own -> complete.stream().anyMatch(r -> r.content() > own.content()));
+  }
 
-    private static long made(Stored failover) {
-        return StoredState.micros(failover.text("metadata", "creationTimestamp"));
-    }
+  /**
+   * A VM does not wait for VMs that cannot run, but it does wait for those that are booting or wait
+   * themselves.
+   */
+  private Optional<String> waits(Group group, Machine machine) {
+    return group.machines().stream()
+        .filter(machine::comesAfter)
+        .filter(m -> runs(m) || fault(group, m).isEmpty())
+        .filter(m -> world.kubeVirt(target).guest(m).filter(Guest::isReady).isEmpty())
+        .findFirst()
+        .map(m -> "it starts after " + m);
+  }
+
+  private String lastStatusMessage(Group group) {
+    return world
+        .at(World.QUORUM)
+        .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
+        .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
+        .max((a, b) -> Long.compare(made(a), made(b)))
+        .map(f -> f.key().name() + " " + f.text("status", "message"))
+        .orElse("no failover was requested");
+  }
+
+  private static long made(Stored failover) {
+    return StoredState.micros(failover.text("metadata", "creationTimestamp"));
+  }
 }

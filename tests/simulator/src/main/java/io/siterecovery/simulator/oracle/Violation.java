@@ -7,8 +7,8 @@ package io.siterecovery.simulator.oracle;
  */
 public record Violation(String rule, String what) {
 
-    @Override
-    public String toString() {
-        return rule + ": " + what;
-    }
+  @Override
+  public String toString() {
+    return rule + ": " + what;
+  }
 }

@@ -22,176 +22,179 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Admission {
 
-    private static final long TAKES_EFFECT = EventQueue.SECOND;
-    private static final String FENCE = "site-recovery-fence-";
-    private static final String GUARD = "site-recovery-fence-guard-";
+  private static final long TAKES_EFFECT = EventQueue.SECOND;
+  private static final String FENCE = "site-recovery-fence-";
+  private static final String GUARD = "site-recovery-fence-guard-";
 
-    private static final String START_GUARD = StartGuardPolicy.name("");
+  private static final String START_GUARD = StartGuardPolicy.name("");
 
-    private final ApiServer server;
-    private final EventQueue events;
-    private final boolean served;
-    private boolean onlyTargetNode;
+  private final ApiServer server;
+  private final EventQueue events;
+  private final boolean served;
+  private boolean onlyTargetNode;
 
-    Admission(ApiServer server, EventQueue events, boolean served) {
-        this.server = server;
-        this.events = events;
-        this.served = served;
+  Admission(ApiServer server, EventQueue events, boolean served) {
+    this.server = server;
+    this.events = events;
+    this.served = served;
+  }
+
+  /** Whether this cluster has admission policies at all. */
+  public boolean served() {
+    return served;
+  }
+
+  /**
+   * Whether the fence is in force: the API server refuses to start the listed VMs, and only the
+   * control plane may write the fence.
+   */
+  public boolean inForce(String namespace) {
+    return policy(FENCE, namespace).isPresent() && policy(GUARD, namespace).isPresent();
+  }
+
+  /**
+   * @param before null: created
+   * @param now null: deleted
+   * @throws KubernetesFailure if it is refused
+   */
+  void check(Author author, ObjectKey key, @Nullable JsonNode before, @Nullable JsonNode now) {
+    ResourceKind kind = key.kind();
+    if (kind.equals(ResourceKind.VIRTUAL_MACHINE) && now != null) {
+      boolean unchanged = before != null && before.path("spec").equals(now.path("spec"));
+      if (!unchanged && !halted(now) && fenced(key.namespace(), key.name())) {
+        throw refused("VM", key);
+      }
+    } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE) && before == null) {
+      if (fenced(key.namespace(), key.name())) {
+        throw refused("VMI", key);
+      }
+    } else if (kind.equals(ResourceKind.CONFIG_MAP) && key.name().equals(ApiGroups.FENCE)) {
+      guard(author, key.namespace());
+    } else if (kind.equals(ResourceKind.GROUP_OWNERSHIP) && before != null && now != null) {
+      ownership(before.path("spec"), now.path("spec"));
     }
+  }
 
-    /** Whether this cluster has admission policies at all. */
-    public boolean served() {
-        return served;
-    }
+  /** Plants a bug: the start guard ignores the boots of all other nodes. */
+  public void guardOnlyTargetNode() {
+    onlyTargetNode = true;
+  }
 
-    /**
-     * Whether the fence is in force: the API server refuses to start the listed VMs, and only the
-     * control plane may write the fence.
-     */
-    public boolean inForce(String namespace) {
-        return policy(FENCE, namespace).isPresent() && policy(GUARD, namespace).isPresent();
-    }
+  boolean hasStartGuardPolicy(String deployment) {
+    return server
+        .get(ResourceKind.ADMISSION_POLICY, "", START_GUARD + deployment)
+        .filter(this::bound)
+        .isPresent();
+  }
 
-    /**
-     * @param before null: created
-     * @param now null: deleted
-     * @throws KubernetesFailure if it is refused
-     */
-    void check(Author author, ObjectKey key, @Nullable JsonNode before, @Nullable JsonNode now) {
-        ResourceKind kind = key.kind();
-        if (kind.equals(ResourceKind.VIRTUAL_MACHINE) && now != null) {
-            boolean unchanged = before != null && before.path("spec").equals(now.path("spec"));
-            if (!unchanged && !halted(now) && fenced(key.namespace(), key.name())) {
-                throw refused("VM", key);
-            }
-        } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE) && before == null) {
-            if (fenced(key.namespace(), key.name())) {
-                throw refused("VMI", key);
-            }
-        } else if (kind.equals(ResourceKind.CONFIG_MAP) && key.name().equals(ApiGroups.FENCE)) {
-            guard(author, key.namespace());
-        } else if (kind.equals(ResourceKind.GROUP_OWNERSHIP) && before != null && now != null) {
-            ownership(before.path("spec"), now.path("spec"));
-        }
-    }
+  public Optional<StartGuard> startGuard(String deployment, String namespace) {
+    return server
+        .get(ResourceKind.NAMESPACE, "", namespace)
+        .flatMap(stored -> StartGuard.of(deployment, stored.tree()));
+  }
 
-    /** Plants a bug: the start guard ignores the boots of all other nodes. */
-    public void guardOnlyTargetNode() {
-        onlyTargetNode = true;
-    }
+  /** Whether a start guard denies binding the VM's pod to the node, and booting its guest. */
+  boolean deniesStart(Machine vm, String target) {
+    return server
+        .list(ResourceKind.ADMISSION_POLICY, "")
+        .filter(policy -> policy.key().name().startsWith(START_GUARD))
+        .filter(policy -> about(policy, vm.namespace()) && bound(policy))
+        .map(policy -> policy.key().name().substring(START_GUARD.length()))
+        .flatMap(deployment -> startGuard(deployment, vm.namespace()).stream())
+        .filter(guard -> guard.covers(Set.of(vm.name())))
+        .anyMatch(
+            guard ->
+                server
+                    .list(ResourceKind.NODE, "")
+                    .filter(n -> !onlyTargetNode || n.key().name().equals(target))
+                    .anyMatch(node -> !isReleased(node, guard, vm.name())));
+  }
 
-    boolean hasStartGuardPolicy(String deployment) {
-        return server.get(ResourceKind.ADMISSION_POLICY, "", START_GUARD + deployment)
-                .filter(this::bound)
-                .isPresent();
-    }
+  private static boolean isReleased(Stored node, StartGuard guard, String vm) {
+    String boot = node.text("status", "nodeInfo", "bootID");
+    return node.annotation(ApiGroups.DRBD_RELEASE).contains(boot)
+        || (guard.boots().contains(boot) && !guard.holds(vm));
+  }
 
-    public Optional<StartGuard> startGuard(String deployment, String namespace) {
-        return server.get(ResourceKind.NAMESPACE, "", namespace)
-                .flatMap(stored -> StartGuard.of(deployment, stored.tree()));
-    }
+  public static boolean halted(JsonNode vm) {
+    JsonNode spec = vm.path("spec");
+    return spec.has("running")
+        ? !spec.get("running").asBoolean()
+        : spec.path("runStrategy").asText().equals("Halted");
+  }
 
-    /** Whether a start guard denies binding the VM's pod to the node, and booting its guest. */
-    boolean deniesStart(Machine vm, String target) {
-        return server.list(ResourceKind.ADMISSION_POLICY, "")
-                .filter(policy -> policy.key().name().startsWith(START_GUARD))
-                .filter(policy -> about(policy, vm.namespace()) && bound(policy))
-                .map(policy -> policy.key().name().substring(START_GUARD.length()))
-                .flatMap(deployment -> startGuard(deployment, vm.namespace()).stream())
-                .filter(guard -> guard.covers(Set.of(vm.name())))
-                .anyMatch(
-                        guard ->
-                                server.list(ResourceKind.NODE, "")
-                                        .filter(
-                                                n ->
-                                                        !onlyTargetNode
-                                                                || n.key().name().equals(target))
-                                        .anyMatch(node -> !isReleased(node, guard, vm.name())));
-    }
+  private boolean fenced(String namespace, String vm) {
+    return policy(FENCE, namespace).isPresent()
+        && server
+            .get(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+            .filter(map -> map.at("data").has(vm))
+            .isPresent();
+  }
 
-    private static boolean isReleased(Stored node, StartGuard guard, String vm) {
-        String boot = node.text("status", "nodeInfo", "bootID");
-        return node.annotation(ApiGroups.DRBD_RELEASE).contains(boot)
-                || (guard.boots().contains(boot) && !guard.holds(vm));
-    }
+  private void guard(Author author, String namespace) {
+    policy(GUARD, namespace)
+        .filter(p -> !p.at("spec").toString().contains("'" + author.user() + "'"))
+        .ifPresent(
+            p -> {
+              throw new KubernetesFailure(Reason.FORBIDDEN, 403, "only Site Recovery writes it");
+            });
+  }
 
-    public static boolean halted(JsonNode vm) {
-        JsonNode spec = vm.path("spec");
-        return spec.has("running")
-                ? !spec.get("running").asBoolean()
-                : spec.path("runStrategy").asText().equals("Halted");
-    }
+  /** A policy of ours that is bound, in force, and about this namespace. */
+  private Optional<Stored> policy(String prefix, String namespace) {
+    return server
+        .list(ResourceKind.ADMISSION_POLICY, "")
+        .filter(p -> p.key().name().startsWith(prefix))
+        .filter(p -> prefix.equals(GUARD) || !p.key().name().startsWith(GUARD))
+        .filter(p -> about(p, namespace))
+        .filter(this::bound)
+        .findFirst();
+  }
 
-    private boolean fenced(String namespace, String vm) {
-        return policy(FENCE, namespace).isPresent()
-                && server.get(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
-                        .filter(map -> map.at("data").has(vm))
-                        .isPresent();
-    }
+  private boolean bound(Stored policy) {
+    return server
+        .get(ResourceKind.ADMISSION_POLICY_BINDING, "", policy.key().name())
+        .filter(b -> madeAt(b) + TAKES_EFFECT <= events.micros())
+        .isPresent();
+  }
 
-    private void guard(Author author, String namespace) {
-        policy(GUARD, namespace)
-                .filter(p -> !p.at("spec").toString().contains("'" + author.user() + "'"))
-                .ifPresent(
-                        p -> {
-                            throw new KubernetesFailure(
-                                    Reason.FORBIDDEN, 403, "only Site Recovery writes it");
-                        });
-    }
+  private long madeAt(Stored object) {
+    return ChronoUnit.MICROS.between(
+        EventQueue.instant(0), Instant.parse(object.text("metadata", "creationTimestamp")));
+  }
 
-    /** A policy of ours that is bound, in force, and about this namespace. */
-    private Optional<Stored> policy(String prefix, String namespace) {
-        return server.list(ResourceKind.ADMISSION_POLICY, "")
-                .filter(p -> p.key().name().startsWith(prefix))
-                .filter(p -> prefix.equals(GUARD) || !p.key().name().startsWith(GUARD))
-                .filter(p -> about(p, namespace))
-                .filter(this::bound)
-                .findFirst();
+  private static boolean about(Stored policy, String namespace) {
+    JsonNode namespaces =
+        policy
+            .at("spec", "matchConstraints", "namespaceSelector", "matchExpressions")
+            .path(0)
+            .path("values");
+    if (namespaces.isMissingNode()) {
+      return true;
     }
+    for (JsonNode each : namespaces) {
+      if (each.asText().equals(namespace)) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-    private boolean bound(Stored policy) {
-        return server.get(ResourceKind.ADMISSION_POLICY_BINDING, "", policy.key().name())
-                .filter(b -> madeAt(b) + TAKES_EFFECT <= events.micros())
-                .isPresent();
+  private static void ownership(JsonNode before, JsonNode now) {
+    boolean moved = !before.path("holder").equals(now.path("holder"));
+    long was = before.path("epoch").asLong();
+    long is = now.path("epoch").asLong();
+    boolean termBack =
+        now.path("instance").path("term").asLong() < before.path("instance").path("term").asLong();
+    if (is < was || (moved && is == was) || termBack) {
+      throw new KubernetesFailure(Reason.INVALID, 422, "epoch and term must not decrease");
     }
+  }
 
-    private long madeAt(Stored object) {
-        return ChronoUnit.MICROS.between(
-                EventQueue.instant(0), Instant.parse(object.text("metadata", "creationTimestamp")));
-    }
-
-    private static boolean about(Stored policy, String namespace) {
-        JsonNode namespaces =
-                policy.at("spec", "matchConstraints", "namespaceSelector", "matchExpressions")
-                        .path(0)
-                        .path("values");
-        if (namespaces.isMissingNode()) {
-            return true;
-        }
-        for (JsonNode each : namespaces) {
-            if (each.asText().equals(namespace)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static void ownership(JsonNode before, JsonNode now) {
-        boolean moved = !before.path("holder").equals(now.path("holder"));
-        long was = before.path("epoch").asLong();
-        long is = now.path("epoch").asLong();
-        boolean termBack =
-                now.path("instance").path("term").asLong()
-                        < before.path("instance").path("term").asLong();
-        if (is < was || (moved && is == was) || termBack) {
-            throw new KubernetesFailure(Reason.INVALID, 422, "epoch and term must not decrease");
-        }
-    }
-
-    private static KubernetesFailure refused(String what, ObjectKey key) {
-        return new KubernetesFailure(
-                Reason.FORBIDDEN,
-                403,
-                "%s %s/%s is fenced by Site Recovery".formatted(what, key.namespace(), key.name()));
-    }
+  private static KubernetesFailure refused(String what, ObjectKey key) {
+    return new KubernetesFailure(
+        Reason.FORBIDDEN,
+        403,
+        "%s %s/%s is fenced by Site Recovery".formatted(what, key.namespace(), key.name()));
+  }
 }

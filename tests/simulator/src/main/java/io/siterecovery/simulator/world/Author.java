@@ -11,20 +11,20 @@ package io.siterecovery.simulator.world;
  */
 public record Author(String user, String who, String deployment, boolean ours, boolean human) {
 
-    public static final Author KUBEVIRT = new Author("kubevirt", "kubevirt", "", false, false);
-    public static final Author SYSTEM = new Author("system", "kubernetes", "", false, false);
+  public static final Author KUBEVIRT = new Author("kubevirt", "kubevirt", "", false, false);
+  public static final Author SYSTEM = new Author("system", "kubernetes", "", false, false);
 
-    public static Author ofUser(String who) {
-        return new Author("user:" + who, who, "", false, true);
-    }
+  public static Author ofUser(String who) {
+    return new Author("user:" + who, who, "", false, true);
+  }
 
-    /** The service account of a deployment, which all processes use. */
-    public static Author controlPlane(String process, String deployment) {
-        return new Author(
-                "system:serviceaccount:dr-" + deployment + ":site-recovery",
-                process,
-                deployment,
-                true,
-                false);
-    }
+  /** The service account of a deployment, which all processes use. */
+  public static Author controlPlane(String process, String deployment) {
+    return new Author(
+        "system:serviceaccount:dr-" + deployment + ":site-recovery",
+        process,
+        deployment,
+        true,
+        false);
+  }
 }

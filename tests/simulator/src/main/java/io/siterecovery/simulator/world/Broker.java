@@ -15,112 +15,109 @@ import org.jspecify.annotations.Nullable;
 /** Topics with one partition each. The broker sets the time of each record. */
 public final class Broker {
 
-    /** A topic with its records and waiting readers. */
-    public static final class Topic {
-        private final String name;
-        private final List<ReceivedEvent> records = new ArrayList<>();
-        private final Map<String, ReceivedEvent> latest = new TreeMap<>();
-        private final List<Runnable> waiting = new ArrayList<>();
+  /** A topic with its records and waiting readers. */
+  public static final class Topic {
+    private final String name;
+    private final List<ReceivedEvent> records = new ArrayList<>();
+    private final Map<String, ReceivedEvent> latest = new TreeMap<>();
+    private final List<Runnable> waiting = new ArrayList<>();
 
-        private long readDelay;
+    private long readDelay;
 
-        private Topic(String name) {
-            this.name = name;
-        }
-
-        public String name() {
-            return name;
-        }
-
-        public long end() {
-            return records.size();
-        }
-
-        public ReceivedEvent at(long offset) {
-            return records.get((int) offset);
-        }
-
-        /** The last record of each key, tombstones left out, in the order of their offsets. */
-        public Stream<ReceivedEvent> compacted() {
-            return latest.values().stream()
-                    .filter(r -> r.data() != null)
-                    .sorted((a, b) -> Long.compare(a.offset(), b.offset()));
-        }
-
-        /**
-         * Lets the control plane read each record only after this time, as an overloaded one does.
-         */
-        public void delayReaders(long micros) {
-            readDelay = micros;
-        }
-
-        public boolean isReadable(long offset, Instant now) {
-            return !at(offset).appendedAt().plus(readDelay, ChronoUnit.MICROS).isAfter(now);
-        }
-
-        public void whenAppended(Runnable waiter) {
-            waiting.add(waiter);
-        }
-
-        public void forget(Runnable waiter) {
-            waiting.remove(waiter);
-        }
+    private Topic(String name) {
+      this.name = name;
     }
 
-    private final EventQueue events;
-    private final Map<String, Topic> topics = new TreeMap<>();
-    private final List<Runnable> whenBack = new ArrayList<>();
-    private boolean away;
-    private double slow;
-
-    Broker(EventQueue events) {
-        this.events = events;
+    public String name() {
+      return name;
     }
 
-    public Topic topic(String name) {
-        return topics.computeIfAbsent(name, Topic::new);
+    public long end() {
+      return records.size();
     }
 
-    public boolean away() {
-        return away;
+    public ReceivedEvent at(long offset) {
+      return records.get((int) offset);
     }
 
-    public void away(boolean now) {
-        away = now;
-        if (!now) {
-            List<Runnable> all = List.copyOf(whenBack);
-            whenBack.clear();
-            all.forEach(Runnable::run);
-        }
+    /** The last record of each key, tombstones left out, in the order of their offsets. */
+    public Stream<ReceivedEvent> compacted() {
+      return latest.values().stream()
+          .filter(r -> r.data() != null)
+          .sorted((a, b) -> Long.compare(a.offset(), b.offset()));
     }
 
-    /** Sets the share of the agents' records that wait for seconds before they are appended. */
-    public void slow(double share) {
-        slow = share;
+    /** Lets the control plane read each record only after this time, as an overloaded one does. */
+    public void delayReaders(long micros) {
+      readDelay = micros;
     }
 
-    long lag(RandomSource random) {
-        return random.chance(slow)
-                ? random.between(100, 4000) * EventQueue.MILLI
-                : random.around(EventQueue.MILLI);
+    public boolean isReadable(long offset, Instant now) {
+      return !at(offset).appendedAt().plus(readDelay, ChronoUnit.MICROS).isAfter(now);
     }
 
-    /** Runs the task at once, or as soon as the broker is back. */
-    public void whenThere(Runnable what) {
-        if (away) {
-            whenBack.add(what);
-        } else {
-            what.run();
-        }
+    public void whenAppended(Runnable waiter) {
+      waiting.add(waiter);
     }
 
-    public long append(
-            String topic, String key, @Nullable Record data, Map<String, String> headers) {
-        Topic to = topic(topic);
-        ReceivedEvent event = new ReceivedEvent(topic, key, to.end(), events.now(), data, headers);
-        to.records.add(event);
-        to.latest.put(key, event);
-        List.copyOf(to.waiting).forEach(Runnable::run);
-        return event.offset();
+    public void forget(Runnable waiter) {
+      waiting.remove(waiter);
     }
+  }
+
+  private final EventQueue events;
+  private final Map<String, Topic> topics = new TreeMap<>();
+  private final List<Runnable> whenBack = new ArrayList<>();
+  private boolean away;
+  private double slow;
+
+  Broker(EventQueue events) {
+    this.events = events;
+  }
+
+  public Topic topic(String name) {
+    return topics.computeIfAbsent(name, Topic::new);
+  }
+
+  public boolean away() {
+    return away;
+  }
+
+  public void away(boolean now) {
+    away = now;
+    if (!now) {
+      List<Runnable> all = List.copyOf(whenBack);
+      whenBack.clear();
+      all.forEach(Runnable::run);
+    }
+  }
+
+  /** Sets the share of the agents' records that wait for seconds before they are appended. */
+  public void slow(double share) {
+    slow = share;
+  }
+
+  long lag(RandomSource random) {
+    return random.chance(slow)
+        ? random.between(100, 4000) * EventQueue.MILLI
+        : random.around(EventQueue.MILLI);
+  }
+
+  /** Runs the task at once, or as soon as the broker is back. */
+  public void whenThere(Runnable what) {
+    if (away) {
+      whenBack.add(what);
+    } else {
+      what.run();
+    }
+  }
+
+  public long append(String topic, String key, @Nullable Record data, Map<String, String> headers) {
+    Topic to = topic(topic);
+    ReceivedEvent event = new ReceivedEvent(topic, key, to.end(), events.now(), data, headers);
+    to.records.add(event);
+    to.latest.put(key, event);
+    List.copyOf(to.waiting).forEach(Runnable::run);
+    return event.offset();
+  }
 }

@@ -9,22 +9,22 @@ import java.util.List;
  *     cluster
  */
 public record Group(
-        String deployment,
-        String namespace,
-        String name,
-        List<Machine> machines,
-        boolean onQuorumCluster) {
+    String deployment,
+    String namespace,
+    String name,
+    List<Machine> machines,
+    boolean onQuorumCluster) {
 
-    public List<String> members() {
-        return machines.stream().map(Machine::name).toList();
-    }
+  public List<String> members() {
+    return machines.stream().map(Machine::name).toList();
+  }
 
-    public String ownershipName() {
-        return namespace + "." + name;
-    }
+  public String ownershipName() {
+    return namespace + "." + name;
+  }
 
-    @Override
-    public String toString() {
-        return namespace + "/" + name;
-    }
+  @Override
+  public String toString() {
+    return namespace + "/" + name;
+  }
 }

@@ -23,146 +23,146 @@ import java.util.stream.Stream;
 /** Taints a node when its agent starts after a boot, using the real agent's decisions. */
 final class StartupTaint {
 
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final World world;
-    private final String node;
-    private final String site;
-    private final ApiServer server;
-    private final ObjectKey key;
-    private final String boot;
-    private final EventQueue events;
-    private final Optional<Duration> longestWait;
-    private final Instant started;
-    private final NodeReadiness readiness;
-    private Set<String> warnedOf = Set.of();
-    private boolean stopped;
-    private boolean closed = true;
+  private final World world;
+  private final String node;
+  private final String site;
+  private final ApiServer server;
+  private final ObjectKey key;
+  private final String boot;
+  private final EventQueue events;
+  private final Optional<Duration> longestWait;
+  private final Instant started;
+  private final NodeReadiness readiness;
+  private Set<String> warnedOf = Set.of();
+  private boolean stopped;
+  private boolean closed = true;
 
-    /**
-     * @param longestWait when a planted bug releases the node
-     */
-    StartupTaint(World world, String node, EventQueue events, Optional<Duration> longestWait) {
-        this.world = world;
-        this.node = node;
-        this.site = world.layout().siteOf(node);
-        this.server = world.at(site);
-        this.key = new ObjectKey(ResourceKind.NODE, "", node);
-        this.boot = server.get(key).orElseThrow().text("status", "nodeInfo", "bootID");
-        this.events = events;
-        this.longestWait = longestWait;
-        this.started = events.now();
-        this.readiness = new NodeReadiness(started, LIMIT);
-        readiness.nodeRead(world.hosts().formerPrimaries(node), true);
-        readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
+  /**
+   * @param longestWait when a planted bug releases the node
+   */
+  StartupTaint(World world, String node, EventQueue events, Optional<Duration> longestWait) {
+    this.world = world;
+    this.node = node;
+    this.site = world.layout().siteOf(node);
+    this.server = world.at(site);
+    this.key = new ObjectKey(ResourceKind.NODE, "", node);
+    this.boot = server.get(key).orElseThrow().text("status", "nodeInfo", "bootID");
+    this.events = events;
+    this.longestWait = longestWait;
+    this.started = events.now();
+    this.readiness = new NodeReadiness(started, LIMIT);
+    readiness.nodeRead(world.hosts().formerPrimaries(node), true);
+    readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
+  }
+
+  /** Whether the node is tainted and its agent may still be waiting for DRBD. */
+  boolean isWaiting() {
+    return closed && events.now().isBefore(started.plus(LIMIT));
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** The agent has ended. */
+  void stop() {
+    stopped = true;
+  }
+
+  /** Reconciles once a second until the taint is removed. */
+  void reconcile() {
+    if (stopped) {
+      return;
     }
-
-    /** Whether the node is tainted and its agent may still be waiting for DRBD. */
-    boolean isWaiting() {
-        return closed && events.now().isBefore(started.plus(LIMIT));
+    List<Replica> up = replicas().filter(replica -> replica.up).toList();
+    readiness.observe(
+        !up.isEmpty(),
+        up.stream().map(r -> ReplicaReport.of(r, "startup", events.now(), null)).toList(),
+        events.now());
+    List<String> local = world.layout().nodes(site);
+    readiness.located(
+        readiness.unknownPeers().stream()
+            .collect(
+                Collectors.toMap(Function.identity(), peer -> Optional.of(local.contains(peer)))));
+    if (readiness.needsSurvey(events.now())) {
+      readiness.surveyed(survey(), events.now());
     }
-
-    boolean isClosed() {
-        return closed;
+    Set<String> released = released();
+    readiness.release(released);
+    DesiredState desired = readiness.decide(events.now());
+    server.update(Author.SYSTEM, key, tree -> write(tree, desired, released.contains("*")));
+    desired.primaries().ifPresent(names -> world.hosts().recordPrimaries(node, names));
+    desired
+        .warning()
+        .filter(warning -> warning.kind() == NodeReadiness.WarningReason.PEERS_UNSEEN)
+        .ifPresent(warning -> warnedOf = warning.reasons().keySet());
+    releaseByHand();
+    closed = desired.tainted();
+    if (closed || (longestWait.isPresent() && released.isEmpty())) {
+      events.after(EventQueue.SECOND, this::reconcile);
     }
+  }
 
-    /** The agent has ended. */
-    void stop() {
-        stopped = true;
-    }
+  /**
+   * An administrator follows the warning for a disk if {@code drbdsetup status} shows it as
+   * UpToDate, and as Outdated on every other node of the site that is on.
+   */
+  private void releaseByHand() {
+    readiness.release(
+        replicas()
+            .filter(own -> warnedOf.contains(own.resource.name()) && own.upToDate())
+            .filter(
+                own ->
+                    own.resource.replicas().stream()
+                        .filter(r -> r.up && !r.diskless && !r.equals(own))
+                        .filter(r -> r.site.equals(site))
+                        .allMatch(r -> r.disk == DiskState.OUTDATED))
+            .map(own -> own.resource.name())
+            .collect(Collectors.toSet()));
+  }
 
-    /** Reconciles once a second until the taint is removed. */
-    void reconcile() {
-        if (stopped) {
-            return;
-        }
-        List<Replica> up = replicas().filter(replica -> replica.up).toList();
-        readiness.observe(
-                !up.isEmpty(),
-                up.stream().map(r -> ReplicaReport.of(r, "startup", events.now(), null)).toList(),
-                events.now());
-        List<String> local = world.layout().nodes(site);
-        readiness.located(
-                readiness.unknownPeers().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        Function.identity(),
-                                        peer -> Optional.of(local.contains(peer)))));
-        if (readiness.needsSurvey(events.now())) {
-            readiness.surveyed(survey(), events.now());
-        }
-        Set<String> released = released();
-        readiness.release(released);
-        DesiredState desired = readiness.decide(events.now());
-        server.update(Author.SYSTEM, key, tree -> write(tree, desired, released.contains("*")));
-        desired.primaries().ifPresent(names -> world.hosts().recordPrimaries(node, names));
-        desired.warning()
-                .filter(warning -> warning.kind() == NodeReadiness.WarningReason.PEERS_UNSEEN)
-                .ifPresent(warning -> warnedOf = warning.reasons().keySet());
-        releaseByHand();
-        closed = desired.tainted();
-        if (closed || (longestWait.isPresent() && released.isEmpty())) {
-            events.after(EventQueue.SECOND, this::reconcile);
-        }
+  private SiteSurvey survey() {
+    Set<String> guarded = new TreeSet<>();
+    Set<String> unguarded = new TreeSet<>();
+    for (Group group : world.layout().groups()) {
+      Optional<StartGuard> guard =
+          server.admission().startGuard(group.deployment(), group.namespace());
+      boolean isActive =
+          server
+              .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+              .filter(stored -> !stored.text("status", "activeCluster").isEmpty())
+              .isPresent();
+      if (guard.map(g -> !g.boots().contains(boot) || !g.held().isEmpty()).orElse(isActive)) {
+        boolean enforced = guard.filter(StartGuard::enforced).isPresent();
+        (enforced ? guarded : unguarded).add(group.namespace());
+      }
     }
+    return new SiteSurvey(guarded, unguarded);
+  }
 
-    /**
-     * An administrator follows the warning for a disk if {@code drbdsetup status} shows it as
-     * UpToDate, and as Outdated on every other node of the site that is on.
-     */
-    private void releaseByHand() {
-        readiness.release(
-                replicas()
-                        .filter(own -> warnedOf.contains(own.resource.name()) && own.upToDate())
-                        .filter(
-                                own ->
-                                        own.resource.replicas().stream()
-                                                .filter(r -> r.up && !r.diskless && !r.equals(own))
-                                                .filter(r -> r.site.equals(site))
-                                                .allMatch(r -> r.disk == DiskState.OUTDATED))
-                        .map(own -> own.resource.name())
-                        .collect(Collectors.toSet()));
-    }
+  private Stream<Replica> replicas() {
+    return world.resources().values().stream()
+        .filter(resource -> resource.isOn(node))
+        .map(resource -> resource.on(node));
+  }
 
-    private SiteSurvey survey() {
-        Set<String> guarded = new TreeSet<>();
-        Set<String> unguarded = new TreeSet<>();
-        for (Group group : world.layout().groups()) {
-            Optional<StartGuard> guard =
-                    server.admission().startGuard(group.deployment(), group.namespace());
-            boolean isActive =
-                    server.get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
-                            .filter(stored -> !stored.text("status", "activeCluster").isEmpty())
-                            .isPresent();
-            if (guard.map(g -> !g.boots().contains(boot) || !g.held().isEmpty()).orElse(isActive)) {
-                boolean enforced = guard.filter(StartGuard::enforced).isPresent();
-                (enforced ? guarded : unguarded).add(group.namespace());
-            }
-        }
-        return new SiteSurvey(guarded, unguarded);
-    }
+  private Set<String> released() {
+    boolean gaveUp =
+        longestWait.filter(wait -> !events.now().isBefore(started.plus(wait))).isPresent();
+    String manual = server.get(key).orElseThrow().annotation(ApiGroups.DRBD_RELEASE);
+    return gaveUp || manual.contains(boot) ? Set.of("*") : Set.of();
+  }
 
-    private Stream<Replica> replicas() {
-        return world.resources().values().stream()
-                .filter(resource -> resource.isOn(node))
-                .map(resource -> resource.on(node));
+  private void write(ObjectNode tree, DesiredState desired, boolean isReleased) {
+    ArrayNode taints = tree.withArray("/spec/taints");
+    taints.removeIf(taint -> taint.path("key").asText().equals(ApiGroups.NODE_NOT_READY));
+    if (desired.tainted()) {
+      taints.addObject().put("key", ApiGroups.NODE_NOT_READY).put("effect", "NoSchedule");
     }
-
-    private Set<String> released() {
-        boolean gaveUp =
-                longestWait.filter(wait -> !events.now().isBefore(started.plus(wait))).isPresent();
-        String manual = server.get(key).orElseThrow().annotation(ApiGroups.DRBD_RELEASE);
-        return gaveUp || manual.contains(boot) ? Set.of("*") : Set.of();
+    if (isReleased) {
+      tree.withObject("/metadata/annotations").put(ApiGroups.DRBD_RELEASE, boot);
     }
-
-    private void write(ObjectNode tree, DesiredState desired, boolean isReleased) {
-        ArrayNode taints = tree.withArray("/spec/taints");
-        taints.removeIf(taint -> taint.path("key").asText().equals(ApiGroups.NODE_NOT_READY));
-        if (desired.tainted()) {
-            taints.addObject().put("key", ApiGroups.NODE_NOT_READY).put("effect", "NoSchedule");
-        }
-        if (isReleased) {
-            tree.withObject("/metadata/annotations").put(ApiGroups.DRBD_RELEASE, boot);
-        }
-    }
+  }
 }

@@ -16,59 +16,59 @@ import java.util.Set;
  */
 final class SyncTimestamps {
 
-    private final Set<Link> inSync = new HashSet<>();
-    private final Map<Link, Instant> last = new HashMap<>();
+  private final Set<Link> inSync = new HashSet<>();
+  private final Map<Link, Instant> last = new HashMap<>();
 
-    /** Notes the state of a replica with each report. */
-    void observe(Replica replica, Instant now) {
-        for (Link link : replica.links) {
-            boolean was = inSync.remove(link);
-            if (isInSync(link)) {
-                inSync.add(link);
-            }
-            if (was || inSync.contains(link)) {
-                last.put(link, now);
-            }
-        }
+  /** Notes the state of a replica with each report. */
+  void observe(Replica replica, Instant now) {
+    for (Link link : replica.links) {
+      boolean was = inSync.remove(link);
+      if (isInSync(link)) {
+        inSync.add(link);
+      }
+      if (was || inSync.contains(link)) {
+        last.put(link, now);
+      }
     }
+  }
 
-    void forget() {
-        inSync.clear();
-        last.clear();
-    }
+  void forget() {
+    inSync.clear();
+    last.clear();
+  }
 
-    /** The report with these notes, which alone are no reason for a new one. */
-    DrbdResourceState on(Replica replica, DrbdResourceState report) {
-        List<Peer> peers = new ArrayList<>();
-        for (int i = 0; i < replica.links.size(); i++) {
-            peers.add(withTimestamps(replica.links.get(i), report.peers().get(i)));
-        }
-        return report.withPeers(peers);
+  /** The report with these notes, which alone are no reason for a new one. */
+  DrbdResourceState on(Replica replica, DrbdResourceState report) {
+    List<Peer> peers = new ArrayList<>();
+    for (int i = 0; i < replica.links.size(); i++) {
+      peers.add(withTimestamps(replica.links.get(i), report.peers().get(i)));
     }
+    return report.withPeers(peers);
+  }
 
-    private Peer withTimestamps(Link link, Peer peer) {
-        boolean now = inSync.contains(link);
-        boolean hasData = !link.owner.diskless && !link.peer.diskless;
-        return new Peer(
-                peer.name(),
-                peer.nodeId(),
-                peer.connection(),
-                peer.role(),
-                peer.apInFlightBytes(),
-                peer.volumes(),
-                peer.protocol(),
-                peer.allowTwoPrimaries(),
-                hasData ? now : null,
-                now ? null : last.get(link),
-                peer.tiebreaker());
-    }
+  private Peer withTimestamps(Link link, Peer peer) {
+    boolean now = inSync.contains(link);
+    boolean hasData = !link.owner.diskless && !link.peer.diskless;
+    return new Peer(
+        peer.name(),
+        peer.nodeId(),
+        peer.connection(),
+        peer.role(),
+        peer.apInFlightBytes(),
+        peer.volumes(),
+        peer.protocol(),
+        peer.allowTwoPrimaries(),
+        hasData ? now : null,
+        now ? null : last.get(link),
+        peer.tiebreaker());
+  }
 
-    private static boolean isInSync(Link link) {
-        return link.connected()
-                && link.established()
-                && link.outOfSync == 0
-                && link.inFlight == 0
-                && link.owner.disk == DiskState.UP_TO_DATE
-                && link.peerDisk() == DiskState.UP_TO_DATE;
-    }
+  private static boolean isInSync(Link link) {
+    return link.connected()
+        && link.established()
+        && link.outOfSync == 0
+        && link.inFlight == 0
+        && link.owner.disk == DiskState.UP_TO_DATE
+        && link.peerDisk() == DiskState.UP_TO_DATE;
+  }
 }

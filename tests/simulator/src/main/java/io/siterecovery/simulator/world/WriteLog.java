@@ -8,59 +8,59 @@ import java.util.List;
  * its disk had, so after a split brain they form a tree.
  */
 public final class WriteLog {
-    /** The size of each write. No block is written twice. */
-    public static final long BLOCK_BYTES = 4096;
+  /** The size of each write. No block is written twice. */
+  public static final long BLOCK_BYTES = 4096;
 
-    /**
-     * Writes that a disk lacks.
-     *
-     * @param since when the first of them was acknowledged, in microseconds
-     */
-    public record Missing(long bytes, long since) {
-        public static final Missing NOTHING = new Missing(0, Long.MAX_VALUE);
+  /**
+   * Writes that a disk lacks.
+   *
+   * @param since when the first of them was acknowledged, in microseconds
+   */
+  public record Missing(long bytes, long since) {
+    public static final Missing NOTHING = new Missing(0, Long.MAX_VALUE);
 
-        public Missing plus(Missing other) {
-            return new Missing(bytes + other.bytes, Math.min(since, other.since));
-        }
+    public Missing plus(Missing other) {
+      return new Missing(bytes + other.bytes, Math.min(since, other.since));
     }
+  }
 
-    private record Entry(long parent, long micros) {}
+  private record Entry(long parent, long micros) {}
 
-    private final List<Entry> entries = new ArrayList<>();
+  private final List<Entry> entries = new ArrayList<>();
 
-    /** Returns the number of the new write. */
-    long add(long parent, long micros) {
-        entries.add(new Entry(parent, micros));
-        return entries.size();
+  /** Returns the number of the new write. */
+  long add(long parent, long micros) {
+    entries.add(new Entry(parent, micros));
+    return entries.size();
+  }
+
+  long timeOf(long write) {
+    return entry(write).micros();
+  }
+
+  long last() {
+    return entries.size();
+  }
+
+  /** The writes up to {@code head} that a disk with this content lacks. */
+  Missing missing(long head, long content) {
+    long count = 0;
+    long since = Long.MAX_VALUE;
+    long wanted = head;
+    long present = content;
+    while (wanted != present) {
+      if (wanted > present) {
+        count++;
+        since = entry(wanted).micros();
+        wanted = entry(wanted).parent();
+      } else {
+        present = entry(present).parent();
+      }
     }
+    return new Missing(count * BLOCK_BYTES, since);
+  }
 
-    long timeOf(long write) {
-        return entry(write).micros();
-    }
-
-    long last() {
-        return entries.size();
-    }
-
-    /** The writes up to {@code head} that a disk with this content lacks. */
-    Missing missing(long head, long content) {
-        long count = 0;
-        long since = Long.MAX_VALUE;
-        long wanted = head;
-        long present = content;
-        while (wanted != present) {
-            if (wanted > present) {
-                count++;
-                since = entry(wanted).micros();
-                wanted = entry(wanted).parent();
-            } else {
-                present = entry(present).parent();
-            }
-        }
-        return new Missing(count * BLOCK_BYTES, since);
-    }
-
-    private Entry entry(long number) {
-        return entries.get((int) number - 1);
-    }
+  private Entry entry(long number) {
+    return entries.get((int) number - 1);
+  }
 }

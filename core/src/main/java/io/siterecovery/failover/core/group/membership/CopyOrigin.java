@@ -20,113 +20,113 @@ import java.util.Optional;
  */
 public final class CopyOrigin {
 
-    private static final String QUORUM = "quorum/";
+  private static final String QUORUM = "quorum/";
 
-    /** The origin of a group that is defined in {@code dr-<d>}. */
-    public static String ofQuorum(String siteId) {
-        return QUORUM + siteId;
-    }
+  /** The origin of a group that is defined in {@code dr-<d>}. */
+  public static String ofQuorum(String siteId) {
+    return QUORUM + siteId;
+  }
 
-    /**
-     * Whether the copy outlived the workload cluster of its original. A copy from an earlier
-     * release records no origin, so it cannot show a deletion and is kept.
-     *
-     * @param otherSiteId the cluster at the other site, which has no object of the group
-     */
-    static boolean outlivedSite(Copy copy, String otherSiteId) {
-        String origin = recorded(copy);
-        return !otherSiteId.isEmpty() && !origin.startsWith(QUORUM) && !origin.equals(otherSiteId);
-    }
+  /**
+   * Whether the copy outlived the workload cluster of its original. A copy from an earlier release
+   * records no origin, so it cannot show a deletion and is kept.
+   *
+   * @param otherSiteId the cluster at the other site, which has no object of the group
+   */
+  static boolean outlivedSite(Copy copy, String otherSiteId) {
+    String origin = recorded(copy);
+    return !otherSiteId.isEmpty() && !origin.startsWith(QUORUM) && !origin.equals(otherSiteId);
+  }
 
-    /**
-     * Whether the original was on another quorum cluster than this one. Such a copy stays a copy,
-     * so that it follows the original again once that is restored.
-     */
-    static boolean outlivedQuorum(Copy copy, String quorumSiteId) {
-        String origin = recorded(copy);
-        return !quorumSiteId.isEmpty()
-                && origin.startsWith(QUORUM)
-                && !origin.equals(ofQuorum(quorumSiteId));
-    }
+  /**
+   * Whether the original was on another quorum cluster than this one. Such a copy stays a copy, so
+   * that it follows the original again once that is restored.
+   */
+  static boolean outlivedQuorum(Copy copy, String quorumSiteId) {
+    String origin = recorded(copy);
+    return !quorumSiteId.isEmpty()
+        && origin.startsWith(QUORUM)
+        && !origin.equals(ofQuorum(quorumSiteId));
+  }
 
-    /**
-     * Whether a copy whose original is gone is promoted instead of deleted. A deletion at the
-     * standby site must not remove the group, because that namespace may have been cleaned up after
-     * a failover.
-     *
-     * @param active whether the copy is at the active site
-     */
-    static boolean isKept(GroupId group, Copy copy, boolean active) {
-        return !isDeletable(group, copy) || (active && !isOfQuorum(copy));
-    }
+  /**
+   * Whether a copy whose original is gone is promoted instead of deleted. A deletion at the standby
+   * site must not remove the group, because that namespace may have been cleaned up after a
+   * failover.
+   *
+   * @param active whether the copy is at the active site
+   */
+  static boolean isKept(GroupId group, Copy copy, boolean active) {
+    return !isDeletable(group, copy) || (active && !isOfQuorum(copy));
+  }
 
-    /** Whether the control plane created this exact object. */
-    public static boolean isDeletable(GroupId group, Copy copy) {
-        return Provenance.of(group.namespace(), group.name(), copy.meta(), "").mayDelete();
-    }
+  /** Whether the control plane created this exact object. */
+  public static boolean isDeletable(GroupId group, Copy copy) {
+    return Provenance.of(group.namespace(), group.name(), copy.meta(), "").mayDelete();
+  }
 
-    public static boolean isOfQuorum(Copy copy) {
-        return recorded(copy).startsWith(QUORUM);
-    }
+  public static boolean isOfQuorum(Copy copy) {
+    return recorded(copy).startsWith(QUORUM);
+  }
 
-    /**
-     * Whether an original was promoted from a copy. It reverts to a copy if the group is recreated
-     * at the other site, as GitOps tools do after pruning it.
-     */
-    static boolean wasCopy(Copy original) {
-        return original.meta().annotations().containsKey(ApiGroups.COPIED_SPEC);
-    }
+  /**
+   * Whether an original was promoted from a copy. It reverts to a copy if the group is recreated at
+   * the other site, as GitOps tools do after pruning it.
+   */
+  static boolean wasCopy(Copy original) {
+    return original.meta().annotations().containsKey(ApiGroups.COPIED_SPEC);
+  }
 
-    /** The write that turns a promoted copy into the original. */
-    public static Optional<RecordOrigin> promotion(GroupObservation observed) {
-        return observed.sites().stream()
-                .filter(Site::known)
-                .flatMap(
-                        site ->
-                                site
-                                        .copy()
-                                        .filter(c -> c.role() == Copy.Role.PROMOTED)
-                                        .map(copy -> write(site, copy, Optional.empty()))
-                                        .stream())
-                .findFirst();
-    }
+  /** The write that turns a promoted copy into the original. */
+  public static Optional<RecordOrigin> promotion(GroupObservation observed) {
+    return observed.sites().stream()
+        .filter(Site::known)
+        .flatMap(
+            site ->
+                site
+                    .copy()
+                    .filter(c -> c.role() == Copy.Role.PROMOTED)
+                    .map(copy -> write(site, copy, Optional.empty()))
+                    .stream())
+        .findFirst();
+  }
 
-    /**
-     * The write that corrects the origin of a copy. It waits until the original's cluster is
-     * listed, because older facts may be those of the cluster that it replaced.
-     */
-    public static Optional<RecordOrigin> correction(
-            GroupObservation observed, Site site, Copy copy) {
-        return observed.definition()
-                .filter(d -> !d.origin().isEmpty() && !d.origin().equals(recorded(copy)))
-                .filter(d -> isListed(observed, d))
-                .map(d -> write(site, copy, Optional.of(d.origin())));
-    }
+  /**
+   * The write that corrects the origin of a copy. It waits until the original's cluster is listed,
+   * because older facts may be those of the cluster that it replaced.
+   */
+  public static Optional<RecordOrigin> correction(GroupObservation observed, Site site, Copy copy) {
+    return observed
+        .definition()
+        .filter(d -> !d.origin().isEmpty() && !d.origin().equals(recorded(copy)))
+        .filter(d -> isListed(observed, d))
+        .map(d -> write(site, copy, Optional.of(d.origin())));
+  }
 
-    /** The write that seals a copy. Its original exists, but may have been created again. */
-    public static Optional<SealCopy> seal(GroupObservation observed, Site site, Copy copy) {
-        String source = copy.meta().annotations().getOrDefault(ApiGroups.COPY_OF, "");
-        return Provenance.of(
-                        observed.group().namespace(), observed.group().name(), copy.meta(), source)
-                .missingSeal(copy.meta().uid(), false)
-                .filter(_ -> observed.definition().filter(d -> isListed(observed, d)).isPresent())
-                .map(uid -> new SealCopy(site.cluster(), uid));
-    }
+  /** The write that seals a copy. Its original exists, but may have been created again. */
+  public static Optional<SealCopy> seal(GroupObservation observed, Site site, Copy copy) {
+    String source = copy.meta().annotations().getOrDefault(ApiGroups.COPY_OF, "");
+    return Provenance.of(observed.group().namespace(), observed.group().name(), copy.meta(), source)
+        .missingSeal(copy.meta().uid(), false)
+        .filter(_ -> observed.definition().filter(d -> isListed(observed, d)).isPresent())
+        .map(uid -> new SealCopy(site.cluster(), uid));
+  }
 
-    static boolean isListed(GroupObservation observed, Definition original) {
-        return original.at()
-                .flatMap(observed::site)
-                .map(Site::known)
-                .orElse(observed.quorumClusterListed());
-    }
+  static boolean isListed(GroupObservation observed, Definition original) {
+    return original
+        .at()
+        .flatMap(observed::site)
+        .map(Site::known)
+        .orElse(observed.quorumClusterListed());
+  }
 
-    private static RecordOrigin write(Site site, Copy copy, Optional<String> origin) {
-        return new RecordOrigin(site.cluster(), copy.meta().resourceVersion(), origin);
-    }
+  private static RecordOrigin write(Site site, Copy copy, Optional<String> origin) {
+    return new RecordOrigin(site.cluster(), copy.meta().resourceVersion(), origin);
+  }
 
-    private static String recorded(Copy copy) {
-        return copy.meta().annotations().getOrDefault(ApiGroups.COPIED_FROM, "");
-    }
+  private static String recorded(Copy copy) {
+    return copy.meta().annotations().getOrDefault(ApiGroups.COPIED_FROM, "");
+  }
 
-    private CopyOrigin() {}
+  private CopyOrigin() {}
 }

@@ -28,219 +28,211 @@ import java.util.stream.Stream;
  *     delete count then
  */
 public record GroupResolver(
-        GroupId group,
-        Owner owner,
-        boolean leaving,
-        ClusterState quorum,
-        ClusterState primary,
-        ClusterState dr) {
+    GroupId group,
+    Owner owner,
+    boolean leaving,
+    ClusterState quorum,
+    ClusterState primary,
+    ClusterState dr) {
 
-    /**
-     * What is known of one cluster.
-     *
-     * @param stored its ProtectionGroup with the group's name
-     */
-    public record ClusterState(
-            String name, Optional<ReachabilityFact> reachability, Optional<ParsedGroup> stored) {
+  /**
+   * What is known of one cluster.
+   *
+   * @param stored its ProtectionGroup with the group's name
+   */
+  public record ClusterState(
+      String name, Optional<ReachabilityFact> reachability, Optional<ParsedGroup> stored) {
 
-        ClusterId id() {
-            return new ClusterId(name);
-        }
-
-        String siteId() {
-            return reachability.map(ReachabilityFact::siteId).orElse("");
-        }
-
-        Optional<Copy> object() {
-            return stored.flatMap(ParsedGroup::object);
-        }
-
-        Optional<Copy> original() {
-            return object().filter(object -> !object.isManagedCopy());
-        }
-
-        boolean isInvalid() {
-            return stored.flatMap(ParsedGroup::fault).isPresent();
-        }
-
-        boolean lacksGroup() {
-            return stored.isEmpty() && reachability.filter(ReachabilityFact::complete).isPresent();
-        }
-
-        boolean isUnobserved() {
-            return stored.isEmpty()
-                    && reachability.filter(r -> !r.reachable() && !r.complete()).isPresent();
-        }
-
-        boolean wasLostBefore(Instant moment) {
-            return reachability
-                    .filter(r -> !r.reachable() && r.since().isBefore(moment))
-                    .isPresent();
-        }
+    ClusterId id() {
+      return new ClusterId(name);
     }
 
-    public ResolvedGroup resolve() {
-        Map<ClusterId, Copy> objects = new HashMap<>();
-        sites().forEach(site -> inRole(site).ifPresent(object -> objects.put(site.id(), object)));
-        return new ResolvedGroup(leaving ? new Source.Absent() : source(), objects);
+    String siteId() {
+      return reachability.map(ReachabilityFact::siteId).orElse("");
     }
 
-    private Source source() {
-        Optional<Definition> original =
-                originalOnQuorumCluster().or(() -> firstSite(this::originalAt));
-        if (original.isPresent()) {
-            return new Source.Original(original.get());
-        }
-        Optional<Definition> standIn =
-                lastValidOnQuorumCluster()
-                        .or(() -> firstSite(this::lastValidAt))
-                        .or(() -> firstSite(this::unobservedAt));
-        if (standIn.isPresent()) {
-            return new Source.StandIn(standIn.get());
-        }
-        if (quorum.isInvalid() || sites().anyMatch(ClusterState::isInvalid)) {
-            return new Source.Invalid();
-        }
-        return copies().anyMatch(copy -> CopyOrigin.outlivedQuorum(copy, quorum.siteId()))
-                ? new Source.AwaitsRestore()
-                : new Source.Absent();
+    Optional<Copy> object() {
+      return stored.flatMap(ParsedGroup::object);
     }
 
-    private Optional<Copy> inRole(ClusterState site) {
-        return site.object()
-                .filter(_ -> !site.isInvalid())
-                .map(
-                        object ->
-                                object.isManagedCopy()
-                                        ? promoteIfOrphaned(site, object)
-                                        : demoteIfSecond(site, object))
-                .filter(
-                        object ->
-                                !leaving
-                                        || (object.role() == Role.COPY
-                                                && CopyOrigin.isDeletable(group, object)));
+    Optional<Copy> original() {
+      return object().filter(object -> !object.isManagedCopy());
     }
 
-    /** A copy that outlives its original counts as the original. */
-    private Copy promoteIfOrphaned(ClusterState site, Copy copy) {
-        boolean promoted =
-                other(site).lacksGroup()
-                        && quorum.lacksGroup()
-                        && !CopyOrigin.outlivedQuorum(copy, quorum.siteId())
-                        && (CopyOrigin.outlivedSite(copy, other(site).siteId())
-                                || CopyOrigin.isKept(group, copy, mayBeActive(site, copy)));
-        return promoted ? new Copy(copy.meta(), copy.spec(), copy.status(), Role.PROMOTED) : copy;
+    boolean isInvalid() {
+      return stored.flatMap(ParsedGroup::fault).isPresent();
     }
 
-    /** While a group fails over, either site may end up active. */
-    private boolean mayBeActive(ClusterState site, Copy copy) {
-        return switch (owner) {
-            case Owner.At(var active) -> active.equals(site.id());
-            case Owner.Moving _ -> true;
-            case Owner.Unclaimed _ -> !"stopped".equals(copy.spec().desiredState());
-        };
+    boolean lacksGroup() {
+      return stored.isEmpty() && reachability.filter(ReachabilityFact::complete).isPresent();
     }
 
-    /**
-     * The second of two originals counts as the copy if it alone was a copy before, or if a user
-     * created it while the other site was unreachable.
-     */
-    private Copy demoteIfSecond(ClusterState site, Copy object) {
-        boolean isReplacement = other(site).wasLostBefore(object.meta().createdAt());
-        return other(site)
-                .original()
-                .filter(
-                        first ->
-                                CopyOrigin.wasCopy(object)
-                                        ? !CopyOrigin.wasCopy(first)
-                                        : isReplacement)
-                .map(first -> SpecReconciliation.demote(first, object))
-                .orElse(object);
+    boolean isUnobserved() {
+      return stored.isEmpty()
+          && reachability.filter(r -> !r.reachable() && !r.complete()).isPresent();
     }
 
-    private Optional<Definition> originalOnQuorumCluster() {
-        return quorum.stored()
-                .filter(stored -> stored.memberNamespace().equals(Optional.of(group.namespace())))
-                .flatMap(ParsedGroup::object)
-                .map(
-                        original ->
-                                new Definition(Optional.empty(), original.meta(), original.spec()));
+    boolean wasLostBefore(Instant moment) {
+      return reachability.filter(r -> !r.reachable() && r.since().isBefore(moment)).isPresent();
     }
+  }
 
-    private Optional<Definition> originalAt(ClusterState site) {
-        Copy original = inRole(site).orElse(null);
-        if (original == null || original.isManagedCopy()) {
-            return Optional.empty();
-        }
-        Optional<ClusterId> at = Optional.of(site.id());
-        ProtectionGroupSpec spec =
-                copyAt(other(site))
-                        .map(copy -> new SpecReconciliation(at, original, other(site).id(), copy))
-                        .map(SpecReconciliation::effectiveSpec)
-                        .orElse(original.spec());
-        return Optional.of(new Definition(at, original.meta(), spec));
-    }
+  public ResolvedGroup resolve() {
+    Map<ClusterId, Copy> objects = new HashMap<>();
+    sites().forEach(site -> inRole(site).ifPresent(object -> objects.put(site.id(), object)));
+    return new ResolvedGroup(leaving ? new Source.Absent() : source(), objects);
+  }
 
-    /** An edited copy is preferred, or its edit would overwrite the invalid original. */
-    private Optional<Definition> lastValidOnQuorumCluster() {
-        return quorum.object()
-                .flatMap(
-                        invalid ->
-                                copies().filter(copy -> copy.isOf(invalid.meta().uid()))
-                                        .min(Comparator.comparing(SpecReconciliation::isAsCopied))
-                                        .map(copy -> lastValid(Optional.empty(), invalid, copy)));
+  private Source source() {
+    Optional<Definition> original = originalOnQuorumCluster().or(() -> firstSite(this::originalAt));
+    if (original.isPresent()) {
+      return new Source.Original(original.get());
     }
+    Optional<Definition> standIn =
+        lastValidOnQuorumCluster()
+            .or(() -> firstSite(this::lastValidAt))
+            .or(() -> firstSite(this::unobservedAt));
+    if (standIn.isPresent()) {
+      return new Source.StandIn(standIn.get());
+    }
+    if (quorum.isInvalid() || sites().anyMatch(ClusterState::isInvalid)) {
+      return new Source.Invalid();
+    }
+    return copies().anyMatch(copy -> CopyOrigin.outlivedQuorum(copy, quorum.siteId()))
+        ? new Source.AwaitsRestore()
+        : new Source.Absent();
+  }
 
-    private Optional<Definition> lastValidAt(ClusterState site) {
-        Optional<ClusterId> at = Optional.of(site.id());
-        return site.original()
-                .flatMap(invalid -> copyAt(other(site)).map(copy -> lastValid(at, invalid, copy)));
-    }
+  private Optional<Copy> inRole(ClusterState site) {
+    return site.object()
+        .filter(_ -> !site.isInvalid())
+        .map(
+            object ->
+                object.isManagedCopy()
+                    ? promoteIfOrphaned(site, object)
+                    : demoteIfSecond(site, object))
+        .filter(
+            object ->
+                !leaving || (object.role() == Role.COPY && CopyOrigin.isDeletable(group, object)));
+  }
 
-    /**
-     * The last valid definition of an object that is invalid now, from its copy. One invalid member
-     * must not end the protection of the others.
-     */
-    private static Definition lastValid(Optional<ClusterId> at, Copy invalid, Copy copy) {
-        ProtectionGroupSpec now = invalid.spec();
-        ProtectionGroupSpec valid = copy.spec();
-        return new Definition(
-                at,
-                invalid.meta(),
-                ProtectionGroupSpecBuilder.builder(valid)
-                        .desiredState(now.desiredState())
-                        .paused(now.paused())
-                        .vmPower(now.vmPower())
-                        .testSchedule(now.testSchedule())
-                        .shutdown(now.shutdown())
-                        .rpoSeconds(now.rpoSeconds())
-                        .build());
-    }
+  /** A copy that outlives its original counts as the original. */
+  private Copy promoteIfOrphaned(ClusterState site, Copy copy) {
+    boolean promoted =
+        other(site).lacksGroup()
+            && quorum.lacksGroup()
+            && !CopyOrigin.outlivedQuorum(copy, quorum.siteId())
+            && (CopyOrigin.outlivedSite(copy, other(site).siteId())
+                || CopyOrigin.isKept(group, copy, mayBeActive(site, copy)));
+    return promoted ? new Copy(copy.meta(), copy.spec(), copy.status(), Role.PROMOTED) : copy;
+  }
 
-    /** After Kafka has lost its data, only the copy shows what an unreachable site has defined. */
-    private Optional<Definition> unobservedAt(ClusterState site) {
-        return copyAt(other(site))
-                .filter(_ -> site.isUnobserved())
-                .map(copy -> new Definition(Optional.of(site.id()), copy.meta(), copy.spec()));
-    }
+  /** While a group fails over, either site may end up active. */
+  private boolean mayBeActive(ClusterState site, Copy copy) {
+    return switch (owner) {
+      case Owner.At(var active) -> active.equals(site.id());
+      case Owner.Moving _ -> true;
+      case Owner.Unclaimed _ -> !"stopped".equals(copy.spec().desiredState());
+    };
+  }
 
-    private Optional<Definition> firstSite(Function<ClusterState, Optional<Definition>> find) {
-        return find.apply(primary).or(() -> find.apply(dr));
-    }
+  /**
+   * The second of two originals counts as the copy if it alone was a copy before, or if a user
+   * created it while the other site was unreachable.
+   */
+  private Copy demoteIfSecond(ClusterState site, Copy object) {
+    boolean isReplacement = other(site).wasLostBefore(object.meta().createdAt());
+    return other(site)
+        .original()
+        .filter(first -> CopyOrigin.wasCopy(object) ? !CopyOrigin.wasCopy(first) : isReplacement)
+        .map(first -> SpecReconciliation.demote(first, object))
+        .orElse(object);
+  }
 
-    private Optional<Copy> copyAt(ClusterState site) {
-        return inRole(site).filter(Copy::isManagedCopy);
-    }
+  private Optional<Definition> originalOnQuorumCluster() {
+    return quorum
+        .stored()
+        .filter(stored -> stored.memberNamespace().equals(Optional.of(group.namespace())))
+        .flatMap(ParsedGroup::object)
+        .map(original -> new Definition(Optional.empty(), original.meta(), original.spec()));
+  }
 
-    private Stream<Copy> copies() {
-        return sites().flatMap(site -> copyAt(site).stream());
+  private Optional<Definition> originalAt(ClusterState site) {
+    Copy original = inRole(site).orElse(null);
+    if (original == null || original.isManagedCopy()) {
+      return Optional.empty();
     }
+    Optional<ClusterId> at = Optional.of(site.id());
+    ProtectionGroupSpec spec =
+        copyAt(other(site))
+            .map(copy -> new SpecReconciliation(at, original, other(site).id(), copy))
+            .map(SpecReconciliation::effectiveSpec)
+            .orElse(original.spec());
+    return Optional.of(new Definition(at, original.meta(), spec));
+  }
 
-    private Stream<ClusterState> sites() {
-        return Stream.of(primary, dr);
-    }
+  /** An edited copy is preferred, or its edit would overwrite the invalid original. */
+  private Optional<Definition> lastValidOnQuorumCluster() {
+    return quorum
+        .object()
+        .flatMap(
+            invalid ->
+                copies()
+                    .filter(copy -> copy.isOf(invalid.meta().uid()))
+                    .min(Comparator.comparing(SpecReconciliation::isAsCopied))
+                    .map(copy -> lastValid(Optional.empty(), invalid, copy)));
+  }
 
-    private ClusterState other(ClusterState site) {
-        return site.name().equals(primary.name()) ? dr : primary;
-    }
+  private Optional<Definition> lastValidAt(ClusterState site) {
+    Optional<ClusterId> at = Optional.of(site.id());
+    return site.original()
+        .flatMap(invalid -> copyAt(other(site)).map(copy -> lastValid(at, invalid, copy)));
+  }
+
+  /**
+   * The last valid definition of an object that is invalid now, from its copy. One invalid member
+   * must not end the protection of the others.
+   */
+  private static Definition lastValid(Optional<ClusterId> at, Copy invalid, Copy copy) {
+    ProtectionGroupSpec now = invalid.spec();
+    ProtectionGroupSpec valid = copy.spec();
+    return new Definition(
+        at,
+        invalid.meta(),
+        ProtectionGroupSpecBuilder.builder(valid)
+            .desiredState(now.desiredState())
+            .paused(now.paused())
+            .vmPower(now.vmPower())
+            .testSchedule(now.testSchedule())
+            .shutdown(now.shutdown())
+            .rpoSeconds(now.rpoSeconds())
+            .build());
+  }
+
+  /** After Kafka has lost its data, only the copy shows what an unreachable site has defined. */
+  private Optional<Definition> unobservedAt(ClusterState site) {
+    return copyAt(other(site))
+        .filter(_ -> site.isUnobserved())
+        .map(copy -> new Definition(Optional.of(site.id()), copy.meta(), copy.spec()));
+  }
+
+  private Optional<Definition> firstSite(Function<ClusterState, Optional<Definition>> find) {
+    return find.apply(primary).or(() -> find.apply(dr));
+  }
+
+  private Optional<Copy> copyAt(ClusterState site) {
+    return inRole(site).filter(Copy::isManagedCopy);
+  }
+
+  private Stream<Copy> copies() {
+    return sites().flatMap(site -> copyAt(site).stream());
+  }
+
+  private Stream<ClusterState> sites() {
+    return Stream.of(primary, dr);
+  }
+
+  private ClusterState other(ClusterState site) {
+    return site.name().equals(primary.name()) ? dr : primary;
+  }
 }

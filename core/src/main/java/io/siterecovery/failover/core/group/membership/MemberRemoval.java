@@ -36,392 +36,349 @@ import java.util.TreeSet;
  */
 public final class MemberRemoval {
 
-    /**
-     * Delay between the deletion of a group and its cleanup. GitOps tools delete and recreate the
-     * objects they manage, which must have no effect.
-     */
-    public static final Duration DELETION_GRACE_PERIOD = Duration.ofSeconds(60);
+  /**
+   * Delay between the deletion of a group and its cleanup. GitOps tools delete and recreate the
+   * objects they manage, which must have no effect.
+   */
+  public static final Duration DELETION_GRACE_PERIOD = Duration.ofSeconds(60);
+
+  /**
+   * The remaining objects of a removed VM.
+   *
+   * @param atActive the VM at the active site
+   * @param atStandby the VM at the standby site
+   * @param copies other objects at the standby site that Site Recovery created for this VM only
+   * @param retained PVs at the active site that Site Recovery set to Retain and that no longer
+   *     exist at the standby site
+   */
+  public record RemovedVm(
+      String name,
+      Member atActive,
+      Member atStandby,
+      List<ManagedObject> copies,
+      List<ManagedObject> retained) {}
+
+  public record ManagedObject(ResourceKind kind, String namespace, String name, String uid) {
+    public Used asUsed() {
+      return new Used(kind, namespace, name);
+    }
+  }
+
+  /**
+   * @param deletedAt when the ProtectionGroup was deleted; empty while it exists
+   * @param removedVms non-members that carry the group's fencing token
+   * @param fencedAndGone non-members that no longer exist at the standby site but are still in its
+   *     fence
+   * @param deploymentRemoved whether the deployment is also being removed, so the failover history
+   *     is not needed
+   * @param fencedNotRecovered like {@code fencedAndGone}, but at the active site, for VMs that were
+   *     not recovered
+   */
+  public record Observed(
+      GroupObservation group,
+      Optional<Instant> deletedAt,
+      List<RemovedVm> removedVms,
+      Set<String> fencedAndGone,
+      boolean deploymentRemoved,
+      Set<String> fencedNotRecovered) {
+
+    /** VMs that were not recovered and have since been removed from the spec. */
+    Set<String> removedNotRecovered() {
+      Set<String> left = new TreeSet<>();
+      group.ownership().ifPresent(o -> left.addAll(o.ownership().notRecovered()));
+      group
+          .definition()
+          .ifPresent(d -> d.spec().virtualMachines().forEach(m -> left.remove(m.name())));
+      return left;
+    }
+  }
+
+  public sealed interface Step {
+
+    /** Fence and halt VMs at the standby site. */
+    record Hold(ClusterId at, List<GroupEffect> effects) implements Step {}
+
+    /** Delete the copy of a VM, after those of its other copies that nothing else uses. */
+    record Delete(ClusterId at, ManagedObject vm, List<ManagedObject> copies) implements Step {
+
+      /** The copies that may be deleted. Volumes stay if a PVC does. */
+      public List<ManagedObject> unused(Set<Used> inUse) {
+        boolean keepsDisk =
+            copies.stream()
+                .filter(copy -> copy.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))
+                .anyMatch(pvc -> inUse.contains(pvc.asUsed()));
+        return copies.stream()
+            .filter(copy -> !inUse.contains(copy.asUsed()))
+            .filter(copy -> !keepsDisk || !copy.kind().equals(ResourceKind.PERSISTENT_VOLUME))
+            .toList();
+      }
+    }
 
     /**
-     * The remaining objects of a removed VM.
+     * Remove the fencing token from a VM.
      *
-     * @param atActive the VM at the active site
-     * @param atStandby the VM at the standby site
-     * @param copies other objects at the standby site that Site Recovery created for this VM only
-     * @param retained PVs at the active site that Site Recovery set to Retain and that no longer
-     *     exist at the standby site
+     * @param retained PVs whose original reclaim policy is restored first
      */
-    public record RemovedVm(
-            String name,
-            Member atActive,
-            Member atStandby,
-            List<ManagedObject> copies,
-            List<ManagedObject> retained) {}
+    record Unclaim(
+        ClusterId at, String vm, VirtualMachineFact observed, List<ManagedObject> retained)
+        implements Step {
 
-    public record ManagedObject(ResourceKind kind, String namespace, String name, String uid) {
-        public Used asUsed() {
-            return new Used(kind, namespace, name);
-        }
+      public Unclaim(ClusterId at, String vm, VirtualMachineFact observed) {
+        this(at, vm, observed, List.of());
+      }
     }
+
+    record Unfence(ClusterId at, FenceFact observed, Set<String> vms) implements Step {}
 
     /**
-     * @param deletedAt when the ProtectionGroup was deleted; empty while it exists
-     * @param removedVms non-members that carry the group's fencing token
-     * @param fencedAndGone non-members that no longer exist at the standby site but are still in
-     *     its fence
-     * @param deploymentRemoved whether the deployment is also being removed, so the failover
-     *     history is not needed
-     * @param fencedNotRecovered like {@code fencedAndGone}, but at the active site, for VMs that
-     *     were not recovered
+     * Unfence VMs that exist at no more than one site. The API server of {@code goneFrom} is
+     * queried first: if its watch lags, VMs with the same name could otherwise run at both sites.
+     *
+     * @param goneFrom the site where, according to the watch, the VMs no longer exist
      */
-    public record Observed(
-            GroupObservation group,
-            Optional<Instant> deletedAt,
-            List<RemovedVm> removedVms,
-            Set<String> fencedAndGone,
-            boolean deploymentRemoved,
-            Set<String> fencedNotRecovered) {
-
-        /** VMs that were not recovered and have since been removed from the spec. */
-        Set<String> removedNotRecovered() {
-            Set<String> left = new TreeSet<>();
-            group.ownership().ifPresent(o -> left.addAll(o.ownership().notRecovered()));
-            group.definition()
-                    .ifPresent(d -> d.spec().virtualMachines().forEach(m -> left.remove(m.name())));
-            return left;
-        }
-    }
-
-    public sealed interface Step {
-
-        /** Fence and halt VMs at the standby site. */
-        record Hold(ClusterId at, List<GroupEffect> effects) implements Step {}
-
-        /** Delete the copy of a VM, after those of its other copies that nothing else uses. */
-        record Delete(ClusterId at, ManagedObject vm, List<ManagedObject> copies) implements Step {
-
-            /** The copies that may be deleted. Volumes stay if a PVC does. */
-            public List<ManagedObject> unused(Set<Used> inUse) {
-                boolean keepsDisk =
-                        copies.stream()
-                                .filter(
-                                        copy ->
-                                                copy.kind()
-                                                        .equals(
-                                                                ResourceKind
-                                                                        .PERSISTENT_VOLUME_CLAIM))
-                                .anyMatch(pvc -> inUse.contains(pvc.asUsed()));
-                return copies.stream()
-                        .filter(copy -> !inUse.contains(copy.asUsed()))
-                        .filter(
-                                copy ->
-                                        !keepsDisk
-                                                || !copy.kind()
-                                                        .equals(ResourceKind.PERSISTENT_VOLUME))
-                        .toList();
-            }
-        }
-
-        /**
-         * Remove the fencing token from a VM.
-         *
-         * @param retained PVs whose original reclaim policy is restored first
-         */
-        record Unclaim(
-                ClusterId at, String vm, VirtualMachineFact observed, List<ManagedObject> retained)
-                implements Step {
-
-            public Unclaim(ClusterId at, String vm, VirtualMachineFact observed) {
-                this(at, vm, observed, List.of());
-            }
-        }
-
-        record Unfence(ClusterId at, FenceFact observed, Set<String> vms) implements Step {}
-
-        /**
-         * Unfence VMs that exist at no more than one site. The API server of {@code goneFrom} is
-         * queried first: if its watch lags, VMs with the same name could otherwise run at both
-         * sites.
-         *
-         * @param goneFrom the site where, according to the watch, the VMs no longer exist
-         */
-        record UnfenceLast(ClusterId at, FenceFact observed, Set<String> vms, ClusterId goneFrom)
-                implements Step {}
-
-        /**
-         * Remove VMs from the {@code notRecovered} of the GroupOwnership. They belong to no group
-         * then, and may join one like any other VM.
-         */
-        record ForgetLeftBehind(ObservedOwnership observed, Set<String> vms) implements Step {}
-
-        /** Remove everything but the history from the GroupOwnership. */
-        record RetireOwnership(ObservedOwnership observed) implements Step {}
-
-        record ForgetOwnership(ObservedOwnership observed) implements Step {}
-    }
+    record UnfenceLast(ClusterId at, FenceFact observed, Set<String> vms, ClusterId goneFrom)
+        implements Step {}
 
     /**
-     * @param requeueAt when to requeue, if the result depends on time alone
+     * Remove VMs from the {@code notRecovered} of the GroupOwnership. They belong to no group then,
+     * and may join one like any other VM.
      */
-    public record Decision(List<Step> steps, Optional<Instant> requeueAt) {
+    record ForgetLeftBehind(ObservedOwnership observed, Set<String> vms) implements Step {}
 
-        /**
-         * The decision for a group with a selector, which may be about to add a removed VM again.
-         * During the grace period, VMs are only fenced and halted.
-         *
-         * @param since when the last VM was removed
-         */
-        public Decision afterGracePeriod(Instant since, Instant now) {
-            Instant end = since.plus(DELETION_GRACE_PERIOD);
-            return now.isBefore(end)
-                    ? new Decision(
-                            steps.stream().filter(Step.Hold.class::isInstance).toList(),
-                            Optional.of(end))
-                    : this;
-        }
-    }
+    /** Remove everything but the history from the GroupOwnership. */
+    record RetireOwnership(ObservedOwnership observed) implements Step {}
 
-    public static Decision decide(Observed observed) {
-        GroupObservation group = observed.group();
-        boolean settled =
-                group.quorumClusterListed()
-                        && group.sites().stream().allMatch(Site::known)
-                        && group.frozenBy().isEmpty()
-                        && group.ownership()
-                                .filter(o -> o.ownership().lock().isEmpty())
-                                .isPresent();
-        if (!settled) {
-            return new Decision(List.of(), Optional.empty());
-        }
-        Optional<Instant> soonest =
-                observed.deletedAt().map(since -> since.plus(DELETION_GRACE_PERIOD));
-        if (soonest.filter(group.now()::isBefore).isPresent()) {
-            return new Decision(List.of(), soonest);
-        }
-        ObservedOwnership ownership = group.ownership().orElseThrow();
-        List<Step> steps = new ArrayList<>();
-        if (ownership.ownership().owner() instanceof Owner.At(ClusterId activeSite)) {
-            group.sites().stream()
-                    .filter(site -> !site.cluster().equals(activeSite))
-                    .findFirst()
-                    .ifPresent(other -> releaseAll(observed, activeSite, other, steps));
-        }
-        if (steps.isEmpty()
-                && observed.deletedAt().isEmpty()
-                && !observed.removedNotRecovered().isEmpty()) {
-            steps.add(new Step.ForgetLeftBehind(ownership, observed.removedNotRecovered()));
-        }
-        boolean over =
-                steps.isEmpty()
-                        && observed.deletedAt().isPresent()
-                        && observed.removedVms().isEmpty()
-                        && group.sites().stream().allMatch(s -> s.copy().isEmpty());
-        if (over && !(ownership.ownership().owner() instanceof Owner.Moving)) {
-            boolean usedOnce = group.group().name().startsWith(ApiGroups.VERIFY_PREFIX);
-            end(ownership, observed.deploymentRemoved() || usedOnce).ifPresent(steps::add);
-        }
-        return new Decision(List.copyOf(steps), Optional.empty());
-    }
+    record ForgetOwnership(ObservedOwnership observed) implements Step {}
+  }
 
-    private static Optional<Step> end(ObservedOwnership observed, boolean forGood) {
-        if (forGood || observed.ownership().history().isEmpty()) {
-            return Optional.of(new Step.ForgetOwnership(observed));
-        }
-        return observed.ownership().isRetired()
-                ? Optional.empty()
-                : Optional.of(new Step.RetireOwnership(observed));
-    }
-
-    private static void releaseAll(
-            Observed observed, ClusterId activeSite, Site other, List<Step> steps) {
-        List<GroupEffect> holds = fenceAndHalt(observed, other);
-        if (!holds.isEmpty()) {
-            steps.add(new Step.Hold(other.cluster(), holds));
-            return;
-        }
-        for (RemovedVm leaver : observed.removedVms()) {
-            Optional<VirtualMachineFact> there = ours(leaver.atStandby(), observed);
-            Optional<VirtualMachineFact> here = ours(leaver.atActive(), observed);
-            if (observed.removedNotRecovered().contains(leaver.name())) {
-                releaseNotRecovered(leaver, there, activeSite, here, other).ifPresent(steps::add);
-            } else if (there.filter(vm -> isCopy(observed.group().group(), leaver, vm)).isPresent()
-                    && !staysAt(other, leaver)) {
-                remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
-            } else if (here.isPresent()) {
-                steps.add(
-                        new Step.Unclaim(activeSite, leaver.name(), here.get(), leaver.retained()));
-            } else if (there.isPresent()) {
-                steps.add(release(leaver, there.get(), other, activeSite));
-            }
-        }
-        Optional<FenceFact> fence = observed.group().site(activeSite).flatMap(Site::fence);
-        if (fence.isPresent() && !observed.fencedNotRecovered().isEmpty()) {
-            steps.add(
-                    new Step.UnfenceLast(
-                            activeSite, fence.get(), observed.fencedNotRecovered(), activeSite));
-        }
-        Set<String> left = new TreeSet<>(observed.fencedAndGone());
-        observed.removedVms().forEach(leaver -> left.remove(leaver.name()));
-        if (!left.isEmpty() && other.fence().isPresent()) {
-            steps.add(
-                    new Step.UnfenceLast(
-                            other.cluster(), other.fence().get(), left, other.cluster()));
-        }
-    }
+  /**
+   * @param requeueAt when to requeue, if the result depends on time alone
+   */
+  public record Decision(List<Step> steps, Optional<Instant> requeueAt) {
 
     /**
-     * Fences and halts VMs that a failover could not reach because their site was down. GroupPolicy
-     * does this for members when the site returns, but not for VMs removed in the meantime.
+     * The decision for a group with a selector, which may be about to add a removed VM again.
+     * During the grace period, VMs are only fenced and halted.
+     *
+     * @param since when the last VM was removed
      */
-    private static List<GroupEffect> fenceAndHalt(Observed observed, Site other) {
-        List<GroupEffect> effects = new ArrayList<>();
-        Set<String> unfenced = new TreeSet<>();
-        for (RemovedVm leaver : observed.removedVms()) {
-            Optional<FencingToken> older = tokenBeforeFailover(leaver, observed);
-            if (older.isEmpty()) {
-                continue;
-            }
-            if (other.fencedBy(leaver.name()).isEmpty()) {
-                unfenced.add(leaver.name());
-            }
-            VirtualMachineFact vm = leaver.atStandby().vm().orElseThrow();
-            if (!vm.halted()) {
-                // Keep the old token, so that the next reconcile still detects the failover.
-                effects.add(
-                        new GroupEffect.PatchVm(
-                                other.cluster(),
-                                leaver.name(),
-                                vm,
-                                older.get(),
-                                GroupEffect.Power.STOP));
-            }
-        }
-        if (!unfenced.isEmpty()) {
-            effects.add(
-                    new GroupEffect.Fence(
-                            other.cluster(), other.fence(), unfenced, claim(observed)));
-        }
-        return effects;
+    public Decision afterGracePeriod(Instant since, Instant now) {
+      Instant end = since.plus(DELETION_GRACE_PERIOD);
+      return now.isBefore(end)
+          ? new Decision(
+              steps.stream().filter(Step.Hold.class::isInstance).toList(), Optional.of(end))
+          : this;
     }
+  }
 
-    /**
-     * The token at the standby site, if the VM was failed over to the active site. A VM removed
-     * before the failover has no newer token there, and may keep running where it is.
-     */
-    private static Optional<FencingToken> tokenBeforeFailover(RemovedVm leaver, Observed observed) {
-        FencingToken ours = claim(observed);
-        long epoch =
-                leaver.atActive()
-                        .claim()
-                        .filter(ours::sameGroup)
-                        .map(FencingToken::epoch)
-                        .orElse(0L);
-        if (leaver.atStandby().vm().isEmpty()
-                || observed.removedNotRecovered().contains(leaver.name())) {
-            return Optional.empty();
-        }
-        // The site may have been lost before the VM got a token. It counts as one of the last
-        // epoch.
-        FencingToken assumed =
-                new FencingToken(ours.deployment(), ours.group(), ours.epoch() - 1, ours.term());
-        return Optional.of(leaver.atStandby().claim().orElse(assumed))
-                .filter(
-                        there ->
-                                ours.sameGroup(there)
-                                        && there.epoch() > 0
-                                        && there.epoch() < epoch);
+  public static Decision decide(Observed observed) {
+    GroupObservation group = observed.group();
+    boolean settled =
+        group.quorumClusterListed()
+            && group.sites().stream().allMatch(Site::known)
+            && group.frozenBy().isEmpty()
+            && group.ownership().filter(o -> o.ownership().lock().isEmpty()).isPresent();
+    if (!settled) {
+      return new Decision(List.of(), Optional.empty());
     }
-
-    /**
-     * Releases a VM that was not recovered. It may be started again at its original site, and stays
-     * fenced at the active site.
-     */
-    private static Optional<Step> releaseNotRecovered(
-            RemovedVm leaver,
-            Optional<VirtualMachineFact> there,
-            ClusterId activeSite,
-            Optional<VirtualMachineFact> here,
-            Site other) {
-        return here.<Step>map(vm -> new Step.Unclaim(activeSite, leaver.name(), vm))
-                .or(
-                        () ->
-                                there.map(
-                                        vm ->
-                                                other.fencedBy(leaver.name()).isPresent()
-                                                        ? new Step.Unfence(
-                                                                other.cluster(),
-                                                                other.fence().orElseThrow(),
-                                                                Set.of(leaver.name()))
-                                                        : new Step.Unclaim(
-                                                                other.cluster(),
-                                                                leaver.name(),
-                                                                vm)));
+    Optional<Instant> soonest =
+        observed.deletedAt().map(since -> since.plus(DELETION_GRACE_PERIOD));
+    if (soonest.filter(group.now()::isBefore).isPresent()) {
+      return new Decision(List.of(), soonest);
     }
-
-    /**
-     * Releases a VM at the standby site. It is unfenced only if nothing of it remains at the active
-     * site. Its fencing token is removed last, because the token is how this class finds it.
-     */
-    private static Step release(
-            RemovedVm leaver, VirtualMachineFact vm, Site at, ClusterId activeSite) {
-        boolean alone = leaver.atActive().vm().isEmpty() && leaver.atActive().power() == Power.DOWN;
-        return alone && at.fence().isPresent() && at.fencedBy(leaver.name()).isPresent()
-                ? new Step.UnfenceLast(
-                        at.cluster(), at.fence().get(), Set.of(leaver.name()), activeSite)
-                : new Step.Unclaim(at.cluster(), leaver.name(), vm);
+    ObservedOwnership ownership = group.ownership().orElseThrow();
+    List<Step> steps = new ArrayList<>();
+    if (ownership.ownership().owner() instanceof Owner.At(ClusterId activeSite)) {
+      group.sites().stream()
+          .filter(site -> !site.cluster().equals(activeSite))
+          .findFirst()
+          .ifPresent(other -> releaseAll(observed, activeSite, other, steps));
     }
-
-    /**
-     * Deletes the copies of a stopped VM. Its dependencies go first, because only the VM's spec
-     * identifies them.
-     */
-    private static void remove(
-            RemovedVm leaver,
-            VirtualMachineFact vm,
-            GroupId group,
-            ClusterId at,
-            List<Step> steps) {
-        boolean still =
-                vm.halted() && leaver.atStandby().leavesDisksAlone() && !vm.meta().deleting();
-        if (!still) {
-            return;
-        }
-        ManagedObject copy =
-                new ManagedObject(
-                        ResourceKind.VIRTUAL_MACHINE,
-                        group.namespace(),
-                        leaver.name(),
-                        vm.meta().uid());
-        steps.add(new Step.Delete(at, copy, leaver.copies()));
+    if (steps.isEmpty()
+        && observed.deletedAt().isEmpty()
+        && !observed.removedNotRecovered().isEmpty()) {
+      steps.add(new Step.ForgetLeftBehind(ownership, observed.removedNotRecovered()));
     }
-
-    /**
-     * Whether the group failed over after the VM had left it. Its copy is then the VM in use, and
-     * must not be deleted when it next stops.
-     */
-    private static boolean staysAt(Site standby, RemovedVm leaver) {
-        return standby.fencedBy(leaver.name()).isEmpty()
-                && !leaver.atStandby().halted()
-                && leaver.atActive().halted();
+    boolean over =
+        steps.isEmpty()
+            && observed.deletedAt().isPresent()
+            && observed.removedVms().isEmpty()
+            && group.sites().stream().allMatch(s -> s.copy().isEmpty());
+    if (over && !(ownership.ownership().owner() instanceof Owner.Moving)) {
+      boolean usedOnce = group.group().name().startsWith(ApiGroups.VERIFY_PREFIX);
+      end(ownership, observed.deploymentRemoved() || usedOnce).ifPresent(steps::add);
     }
+    return new Decision(List.copyOf(steps), Optional.empty());
+  }
 
-    private static Optional<VirtualMachineFact> ours(Member member, Observed observed) {
-        FencingToken ours = claim(observed);
-        return member.vm().filter(vm -> member.claim().filter(ours::sameGroup).isPresent());
+  private static Optional<Step> end(ObservedOwnership observed, boolean forGood) {
+    if (forGood || observed.ownership().history().isEmpty()) {
+      return Optional.of(new Step.ForgetOwnership(observed));
     }
+    return observed.ownership().isRetired()
+        ? Optional.empty()
+        : Optional.of(new Step.RetireOwnership(observed));
+  }
 
-    private static FencingToken claim(Observed observed) {
-        GroupObservation group = observed.group();
-        return group.ownership()
-                .orElseThrow()
-                .ownership()
-                .fencingToken(group.deployment(), group.group());
+  private static void releaseAll(
+      Observed observed, ClusterId activeSite, Site other, List<Step> steps) {
+    List<GroupEffect> holds = fenceAndHalt(observed, other);
+    if (!holds.isEmpty()) {
+      steps.add(new Step.Hold(other.cluster(), holds));
+      return;
     }
-
-    private static boolean isCopy(GroupId group, RemovedVm leaver, VirtualMachineFact vm) {
-        String source = leaver.atActive().vm().map(original -> original.meta().uid()).orElse("");
-        return Provenance.of(group.namespace(), leaver.name(), vm.meta(), source).mayDelete();
+    for (RemovedVm leaver : observed.removedVms()) {
+      Optional<VirtualMachineFact> there = ours(leaver.atStandby(), observed);
+      Optional<VirtualMachineFact> here = ours(leaver.atActive(), observed);
+      if (observed.removedNotRecovered().contains(leaver.name())) {
+        releaseNotRecovered(leaver, there, activeSite, here, other).ifPresent(steps::add);
+      } else if (there.filter(vm -> isCopy(observed.group().group(), leaver, vm)).isPresent()
+          && !staysAt(other, leaver)) {
+        remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
+      } else if (here.isPresent()) {
+        steps.add(new Step.Unclaim(activeSite, leaver.name(), here.get(), leaver.retained()));
+      } else if (there.isPresent()) {
+        steps.add(release(leaver, there.get(), other, activeSite));
+      }
     }
+    Optional<FenceFact> fence = observed.group().site(activeSite).flatMap(Site::fence);
+    if (fence.isPresent() && !observed.fencedNotRecovered().isEmpty()) {
+      steps.add(
+          new Step.UnfenceLast(activeSite, fence.get(), observed.fencedNotRecovered(), activeSite));
+    }
+    Set<String> left = new TreeSet<>(observed.fencedAndGone());
+    observed.removedVms().forEach(leaver -> left.remove(leaver.name()));
+    if (!left.isEmpty() && other.fence().isPresent()) {
+      steps.add(new Step.UnfenceLast(other.cluster(), other.fence().get(), left, other.cluster()));
+    }
+  }
 
-    private MemberRemoval() {}
+  /**
+   * Fences and halts VMs that a failover could not reach because their site was down. GroupPolicy
+   * does this for members when the site returns, but not for VMs removed in the meantime.
+   */
+  private static List<GroupEffect> fenceAndHalt(Observed observed, Site other) {
+    List<GroupEffect> effects = new ArrayList<>();
+    Set<String> unfenced = new TreeSet<>();
+    for (RemovedVm leaver : observed.removedVms()) {
+      Optional<FencingToken> older = tokenBeforeFailover(leaver, observed);
+      if (older.isEmpty()) {
+        continue;
+      }
+      if (other.fencedBy(leaver.name()).isEmpty()) {
+        unfenced.add(leaver.name());
+      }
+      VirtualMachineFact vm = leaver.atStandby().vm().orElseThrow();
+      if (!vm.halted()) {
+        // Keep the old token, so that the next reconcile still detects the failover.
+        effects.add(
+            new GroupEffect.PatchVm(
+                other.cluster(), leaver.name(), vm, older.get(), GroupEffect.Power.STOP));
+      }
+    }
+    if (!unfenced.isEmpty()) {
+      effects.add(new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, claim(observed)));
+    }
+    return effects;
+  }
+
+  /**
+   * The token at the standby site, if the VM was failed over to the active site. A VM removed
+   * before the failover has no newer token there, and may keep running where it is.
+   */
+  private static Optional<FencingToken> tokenBeforeFailover(RemovedVm leaver, Observed observed) {
+    FencingToken ours = claim(observed);
+    long epoch =
+        leaver.atActive().claim().filter(ours::sameGroup).map(FencingToken::epoch).orElse(0L);
+    if (leaver.atStandby().vm().isEmpty()
+        || observed.removedNotRecovered().contains(leaver.name())) {
+      return Optional.empty();
+    }
+    // The site may have been lost before the VM got a token. It counts as one of the last
+    // epoch.
+    FencingToken assumed =
+        new FencingToken(ours.deployment(), ours.group(), ours.epoch() - 1, ours.term());
+    return Optional.of(leaver.atStandby().claim().orElse(assumed))
+        .filter(there -> ours.sameGroup(there) && there.epoch() > 0 && there.epoch() < epoch);
+  }
+
+  /**
+   * Releases a VM that was not recovered. It may be started again at its original site, and stays
+   * fenced at the active site.
+   */
+  private static Optional<Step> releaseNotRecovered(
+      RemovedVm leaver,
+      Optional<VirtualMachineFact> there,
+      ClusterId activeSite,
+      Optional<VirtualMachineFact> here,
+      Site other) {
+    return here.<Step>map(vm -> new Step.Unclaim(activeSite, leaver.name(), vm))
+        .or(
+            () ->
+                there.map(
+                    vm ->
+                        other.fencedBy(leaver.name()).isPresent()
+                            ? new Step.Unfence(
+                                other.cluster(), other.fence().orElseThrow(), Set.of(leaver.name()))
+                            : new Step.Unclaim(other.cluster(), leaver.name(), vm)));
+  }
+
+  /**
+   * Releases a VM at the standby site. It is unfenced only if nothing of it remains at the active
+   * site. Its fencing token is removed last, because the token is how this class finds it.
+   */
+  private static Step release(
+      RemovedVm leaver, VirtualMachineFact vm, Site at, ClusterId activeSite) {
+    boolean alone = leaver.atActive().vm().isEmpty() && leaver.atActive().power() == Power.DOWN;
+    return alone && at.fence().isPresent() && at.fencedBy(leaver.name()).isPresent()
+        ? new Step.UnfenceLast(at.cluster(), at.fence().get(), Set.of(leaver.name()), activeSite)
+        : new Step.Unclaim(at.cluster(), leaver.name(), vm);
+  }
+
+  /**
+   * Deletes the copies of a stopped VM. Its dependencies go first, because only the VM's spec
+   * identifies them.
+   */
+  private static void remove(
+      RemovedVm leaver, VirtualMachineFact vm, GroupId group, ClusterId at, List<Step> steps) {
+    boolean still = vm.halted() && leaver.atStandby().leavesDisksAlone() && !vm.meta().deleting();
+    if (!still) {
+      return;
+    }
+    ManagedObject copy =
+        new ManagedObject(
+            ResourceKind.VIRTUAL_MACHINE, group.namespace(), leaver.name(), vm.meta().uid());
+    steps.add(new Step.Delete(at, copy, leaver.copies()));
+  }
+
+  /**
+   * Whether the group failed over after the VM had left it. Its copy is then the VM in use, and
+   * must not be deleted when it next stops.
+   */
+  private static boolean staysAt(Site standby, RemovedVm leaver) {
+    return standby.fencedBy(leaver.name()).isEmpty()
+        && !leaver.atStandby().halted()
+        && leaver.atActive().halted();
+  }
+
+  private static Optional<VirtualMachineFact> ours(Member member, Observed observed) {
+    FencingToken ours = claim(observed);
+    return member.vm().filter(vm -> member.claim().filter(ours::sameGroup).isPresent());
+  }
+
+  private static FencingToken claim(Observed observed) {
+    GroupObservation group = observed.group();
+    return group
+        .ownership()
+        .orElseThrow()
+        .ownership()
+        .fencingToken(group.deployment(), group.group());
+  }
+
+  private static boolean isCopy(GroupId group, RemovedVm leaver, VirtualMachineFact vm) {
+    String source = leaver.atActive().vm().map(original -> original.meta().uid()).orElse("");
+    return Provenance.of(group.namespace(), leaver.name(), vm.meta(), source).mayDelete();
+  }
+
+  private MemberRemoval() {}
 }

@@ -12,62 +12,60 @@ import java.util.TreeMap;
  */
 public final class ReplicaPlacement {
 
-    static final String PROVISIONER = "linstor.csi.linbit.com";
-    static final int MINIMUM = 2;
+  static final String PROVISIONER = "linstor.csi.linbit.com";
+  static final int MINIMUM = 2;
 
-    private final Map<String, String> parameters = new TreeMap<>();
+  private final Map<String, String> parameters = new TreeMap<>();
 
-    public ReplicaPlacement(Map<String, String> written) {
-        written.forEach(
-                (key, value) -> {
-                    String bare = key.toLowerCase(Locale.ROOT);
-                    parameters.put(
-                            bare.startsWith(PROVISIONER + "/")
-                                    ? bare.substring(PROVISIONER.length() + 1)
-                                    : bare,
-                            value);
-                });
+  public ReplicaPlacement(Map<String, String> written) {
+    written.forEach(
+        (key, value) -> {
+          String bare = key.toLowerCase(Locale.ROOT);
+          parameters.put(
+              bare.startsWith(PROVISIONER + "/") ? bare.substring(PROVISIONER.length() + 1) : bare,
+              value);
+        });
+  }
+
+  /** Whether new volumes of a class get replicas on several hosts. */
+  public static boolean spans(StorageClassFact storageClass) {
+    ReplicaPlacement placement = new ReplicaPlacement(storageClass.parameters());
+    return storageClass.provisioner().equals(PROVISIONER)
+        && placement.count() >= MINIMUM
+        && placement.isReplicated();
+  }
+
+  /** Number of replicas of a new volume; 1 is LINSTOR's own default. */
+  public int count() {
+    String nodes = parameters.getOrDefault("nodelist", "").strip();
+    if (!nodes.isEmpty()) {
+      return nodes.split("\\s+").length;
     }
+    return number("placementcount").or(() -> number("autoplace")).orElse(1);
+  }
 
-    /** Whether new volumes of a class get replicas on several hosts. */
-    public static boolean spans(StorageClassFact storageClass) {
-        ReplicaPlacement placement = new ReplicaPlacement(storageClass.parameters());
-        return storageClass.provisioner().equals(PROVISIONER)
-                && placement.count() >= MINIMUM
-                && placement.isReplicated();
-    }
+  /** The first of the storage pools that the class names. */
+  public Optional<String> pool() {
+    return Optional.of(parameters.getOrDefault("storagepool", "").strip().split("\\s+", 2)[0])
+        .filter(name -> !name.isEmpty());
+  }
 
-    /** Number of replicas of a new volume; 1 is LINSTOR's own default. */
-    public int count() {
-        String nodes = parameters.getOrDefault("nodelist", "").strip();
-        if (!nodes.isEmpty()) {
-            return nodes.split("\\s+").length;
-        }
-        return number("placementcount").or(() -> number("autoplace")).orElse(1);
-    }
+  public boolean isReplicated() {
+    String layers = parameters.get("layerlist");
+    return layers == null || layers.toLowerCase(Locale.ROOT).contains("drbd");
+  }
 
-    /** The first of the storage pools that the class names. */
-    public Optional<String> pool() {
-        return Optional.of(parameters.getOrDefault("storagepool", "").strip().split("\\s+", 2)[0])
-                .filter(name -> !name.isEmpty());
-    }
+  boolean spreads() {
+    return parameters.containsKey("replicasondifferent")
+        || parameters.containsKey("xreplicasondifferent");
+  }
 
-    public boolean isReplicated() {
-        String layers = parameters.get("layerlist");
-        return layers == null || layers.toLowerCase(Locale.ROOT).contains("drbd");
+  private Optional<Integer> number(String key) {
+    String text = parameters.getOrDefault(key, "").strip();
+    try {
+      return text.isEmpty() ? Optional.empty() : Optional.of(Integer.parseInt(text));
+    } catch (NumberFormatException notANumber) {
+      return Optional.of(0);
     }
-
-    boolean spreads() {
-        return parameters.containsKey("replicasondifferent")
-                || parameters.containsKey("xreplicasondifferent");
-    }
-
-    private Optional<Integer> number(String key) {
-        String text = parameters.getOrDefault(key, "").strip();
-        try {
-            return text.isEmpty() ? Optional.empty() : Optional.of(Integer.parseInt(text));
-        } catch (NumberFormatException notANumber) {
-            return Optional.of(0);
-        }
-    }
+  }
 }

@@ -13,31 +13,30 @@ import io.siterecovery.failover.core.proof.Replication.GroupVolume;
  */
 public record ReplicatedDisks(GroupObservation observed) {
 
-    boolean include(Member member, Disk disk) {
-        String whole = disk.pv().map(PersistentVolumeFact::volumeHandle).orElse("");
-        String handle = whole.endsWith("/0") ? whole.substring(0, whole.length() - 2) : whole;
-        return !handle.isEmpty()
-                && observed.sites().size() > 1
-                && observed.replication().volumes().stream()
-                        .filter(volume -> volume.vm().equals(member.name()))
-                        .filter(volume -> volume.pvc().equals(disk.claim()))
-                        .filter(volume -> volume.handle().equals(handle))
-                        .anyMatch(this::isAtBothSites);
-    }
+  boolean include(Member member, Disk disk) {
+    String whole = disk.pv().map(PersistentVolumeFact::volumeHandle).orElse("");
+    String handle = whole.endsWith("/0") ? whole.substring(0, whole.length() - 2) : whole;
+    return !handle.isEmpty()
+        && observed.sites().size() > 1
+        && observed.replication().volumes().stream()
+            .filter(volume -> volume.vm().equals(member.name()))
+            .filter(volume -> volume.pvc().equals(disk.claim()))
+            .filter(volume -> volume.handle().equals(handle))
+            .anyMatch(this::isAtBothSites);
+  }
 
-    /**
-     * Whether both sites have a replica. {@link ReplicationHealth} checks whether they are in sync.
-     */
-    private boolean isAtBothSites(GroupVolume volume) {
-        return volume.resource().isPresent()
-                && observed.sites().stream()
-                        .allMatch(
-                                site ->
-                                        observed
-                                                .replication()
-                                                .reportsOf(volume.resource().get(), site.cluster())
-                                                .stream()
-                                                .anyMatch(
-                                                        r -> r.disk(volume.number()).isPresent()));
-    }
+  /**
+   * Whether both sites have a replica. {@link ReplicationHealth} checks whether they are in sync.
+   */
+  private boolean isAtBothSites(GroupVolume volume) {
+    return volume.resource().isPresent()
+        && observed.sites().stream()
+            .allMatch(
+                site ->
+                    observed
+                        .replication()
+                        .reportsOf(volume.resource().get(), site.cluster())
+                        .stream()
+                        .anyMatch(r -> r.disk(volume.number()).isPresent()));
+  }
 }

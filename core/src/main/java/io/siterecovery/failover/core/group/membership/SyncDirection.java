@@ -13,29 +13,29 @@ import java.util.Optional;
 /** Determines whether a group's resources are currently synced, and in which direction. */
 public final class SyncDirection {
 
-    private SyncDirection() {}
+  private SyncDirection() {}
 
-    /** The source and target of the sync; empty while syncing is suspended. */
-    public static Optional<Direction> of(GroupObservation observed) {
-        Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
-        boolean wanted =
-                observed.quorumClusterListed()
-                        && observed.definition().filter(d -> !d.paused()).isPresent()
-                        && observed.sites().stream().allMatch(Site::known)
-                        && observed.frozenBy().isEmpty()
-                        && ownership.filter(o -> o.lock().isEmpty()).isPresent();
-        if (!wanted || !(ownership.orElseThrow().owner() instanceof Owner.At(ClusterId from))) {
-            return Optional.empty();
-        }
-        return observed.sites().stream()
-                .map(Site::cluster)
-                .filter(site -> !site.equals(from))
-                .findFirst()
-                .map(to -> new Direction(from, to));
+  /** The source and target of the sync; empty while syncing is suspended. */
+  public static Optional<Direction> of(GroupObservation observed) {
+    Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
+    boolean wanted =
+        observed.quorumClusterListed()
+            && observed.definition().filter(d -> !d.paused()).isPresent()
+            && observed.sites().stream().allMatch(Site::known)
+            && observed.frozenBy().isEmpty()
+            && ownership.filter(o -> o.lock().isEmpty()).isPresent();
+    if (!wanted || !(ownership.orElseThrow().owner() instanceof Owner.At(ClusterId from))) {
+      return Optional.empty();
     }
+    return observed.sites().stream()
+        .map(Site::cluster)
+        .filter(site -> !site.equals(from))
+        .findFirst()
+        .map(to -> new Direction(from, to));
+  }
 
-    /** Whether drift is corrected rather than only reported. */
-    public static boolean correctsDrift(Definition definition) {
-        return !"Report".equals(definition.spec().driftPolicy());
-    }
+  /** Whether drift is corrected rather than only reported. */
+  public static boolean correctsDrift(Definition definition) {
+    return !"Report".equals(definition.spec().driftPolicy());
+  }
 }

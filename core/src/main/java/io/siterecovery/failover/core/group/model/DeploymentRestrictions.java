@@ -14,31 +14,29 @@ import java.util.stream.Stream;
  * @param pending running VMs that were added to it, and that it would stop
  */
 public record DeploymentRestrictions(
-        Optional<String> refusesFailovers,
-        Optional<String> refusesProtection,
-        ExcessMembers excess,
-        PendingMembers pending) {
+    Optional<String> refusesFailovers,
+    Optional<String> refusesProtection,
+    ExcessMembers excess,
+    PendingMembers pending) {
 
-    public static final DeploymentRestrictions NONE =
-            new DeploymentRestrictions(Optional.empty(), Optional.empty());
+  public static final DeploymentRestrictions NONE =
+      new DeploymentRestrictions(Optional.empty(), Optional.empty());
 
-    public DeploymentRestrictions(
-            Optional<String> refusesFailovers, Optional<String> refusesProtection) {
-        this(refusesFailovers, refusesProtection, ExcessMembers.NONE, PendingMembers.NONE);
-    }
+  public DeploymentRestrictions(
+      Optional<String> refusesFailovers, Optional<String> refusesProtection) {
+    this(refusesFailovers, refusesProtection, ExcessMembers.NONE, PendingMembers.NONE);
+  }
 
-    /** Why VMs added to a protected group are not protected. */
-    public Optional<String> refusesMembers() {
-        return Stream.concat(
-                        excess.refusal().stream(),
-                        pending.unprotected().stream().map(UnprotectedVm::message))
-                .reduce((one, other) -> one + "; " + other);
-    }
+  /** Why VMs added to a protected group are not protected. */
+  public Optional<String> refusesMembers() {
+    return Stream.concat(
+            excess.refusal().stream(), pending.unprotected().stream().map(UnprotectedVm::message))
+        .reduce((one, other) -> one + "; " + other);
+  }
 
-    public DeploymentRestrictions with(ExcessMembers surplus, PendingMembers elsewhere) {
-        return surplus.vms().isEmpty() && elsewhere.vms().isEmpty()
-                ? this
-                : new DeploymentRestrictions(
-                        refusesFailovers, refusesProtection, surplus, elsewhere);
-    }
+  public DeploymentRestrictions with(ExcessMembers surplus, PendingMembers elsewhere) {
+    return surplus.vms().isEmpty() && elsewhere.vms().isEmpty()
+        ? this
+        : new DeploymentRestrictions(refusesFailovers, refusesProtection, surplus, elsewhere);
+  }
 }

@@ -15,26 +15,27 @@ import java.util.TreeSet;
  *     then have taken over its data
  */
 public record DiskChanges(Set<String> added, boolean replaces) {
-    private static final DiskChanges NONE = new DiskChanges(Set.of(), false);
+  private static final DiskChanges NONE = new DiskChanges(Set.of(), false);
 
-    public static DiskChanges of(
-            Optional<VirtualMachineFact> vm, Optional<VirtualMachineFact> other) {
-        if (vm.isEmpty() || other.isEmpty() || vm.get().claims().equals(other.get().claims())) {
-            return NONE;
-        }
-        Set<String> added = new TreeSet<>(vm.get().claims());
-        other.get().claims().forEach(added::remove);
-        Set<String> removed = new TreeSet<>(other.get().claims());
-        vm.get().claims().forEach(removed::remove);
-        other.map(VirtualMachineFact::definition)
-                .map(VirtualMachineDefinition::discs)
-                .orElse(List.of())
-                .forEach(removed::remove);
-        return new DiskChanges(added, !removed.isEmpty());
+  public static DiskChanges of(
+      Optional<VirtualMachineFact> vm, Optional<VirtualMachineFact> other) {
+    if (vm.isEmpty() || other.isEmpty() || vm.get().claims().equals(other.get().claims())) {
+      return NONE;
     }
+    Set<String> added = new TreeSet<>(vm.get().claims());
+    other.get().claims().forEach(added::remove);
+    Set<String> removed = new TreeSet<>(other.get().claims());
+    vm.get().claims().forEach(removed::remove);
+    other
+        .map(VirtualMachineFact::definition)
+        .map(VirtualMachineDefinition::discs)
+        .orElse(List.of())
+        .forEach(removed::remove);
+    return new DiskChanges(added, !removed.isEmpty());
+  }
 
-    /** Whether the other site's VM is complete except for this disk. */
-    public boolean isExtra(String claim) {
-        return !replaces && added.contains(claim);
-    }
+  /** Whether the other site's VM is complete except for this disk. */
+  public boolean isExtra(String claim) {
+    return !replaces && added.contains(claim);
+  }
 }

@@ -19,66 +19,64 @@ import org.jspecify.annotations.Nullable;
  */
 public record ExcessMembers(Set<String> vms, int allowed, int has) {
 
-    public static final ExcessMembers NONE = new ExcessMembers(Set.of(), 0, 0);
+  public static final ExcessMembers NONE = new ExcessMembers(Set.of(), 0, 0);
 
-    /**
-     * @param members the group's VMs in the order of its spec
-     * @param newcomers the VMs among them that were never protected; the first of them become
-     *     members, as far as the limit allows
-     */
-    public static ExcessMembers of(
-            List<String> members, List<String> newcomers, int allowed, int has) {
-        // A group needs at least one member. So a new group keeps its first VM even if the limit is
-        // reached.
-        int least = newcomers.size() == members.size() ? 1 : 0;
-        int free = Math.max(least, allowed - has);
-        return newcomers.size() <= free
-                ? NONE
-                : new ExcessMembers(
-                        new LinkedHashSet<>(newcomers.subList(free, newcomers.size())),
-                        allowed,
-                        has);
-    }
+  /**
+   * @param members the group's VMs in the order of its spec
+   * @param newcomers the VMs among them that were never protected; the first of them become
+   *     members, as far as the limit allows
+   */
+  public static ExcessMembers of(
+      List<String> members, List<String> newcomers, int allowed, int has) {
+    // A group needs at least one member. So a new group keeps its first VM even if the limit is
+    // reached.
+    int least = newcomers.size() == members.size() ? 1 : 0;
+    int free = Math.max(least, allowed - has);
+    return newcomers.size() <= free
+        ? NONE
+        : new ExcessMembers(
+            new LinkedHashSet<>(newcomers.subList(free, newcomers.size())), allowed, has);
+  }
 
-    public List<String> without(List<String> members) {
-        return vms.isEmpty() ? members : members.stream().filter(vm -> !vms.contains(vm)).toList();
-    }
+  public List<String> without(List<String> members) {
+    return vms.isEmpty() ? members : members.stream().filter(vm -> !vms.contains(vm)).toList();
+  }
 
-    /**
-     * The spec without the excess VMs. They are also removed from {@code dependsOn}, so that no VM
-     * waits for them.
-     */
-    public ProtectionGroupSpec without(ProtectionGroupSpec spec) {
-        return without(spec, vms);
-    }
+  /**
+   * The spec without the excess VMs. They are also removed from {@code dependsOn}, so that no VM
+   * waits for them.
+   */
+  public ProtectionGroupSpec without(ProtectionGroupSpec spec) {
+    return without(spec, vms);
+  }
 
-    static ProtectionGroupSpec without(ProtectionGroupSpec spec, Set<String> vms) {
-        if (vms.isEmpty()) {
-            return spec;
-        }
-        List<ProtectionGroupSpec.Member> members = new ArrayList<>();
-        for (ProtectionGroupSpec.Member member : spec.virtualMachines()) {
-            if (!vms.contains(member.name())) {
-                members.add(
-                        ProtectionGroupSpecMemberBuilder.builder(member)
-                                .dependsOn(waitedFor(member.dependsOn(), vms))
-                                .build());
-            }
-        }
-        return spec.withVirtualMachines(members);
+  static ProtectionGroupSpec without(ProtectionGroupSpec spec, Set<String> vms) {
+    if (vms.isEmpty()) {
+      return spec;
     }
+    List<ProtectionGroupSpec.Member> members = new ArrayList<>();
+    for (ProtectionGroupSpec.Member member : spec.virtualMachines()) {
+      if (!vms.contains(member.name())) {
+        members.add(
+            ProtectionGroupSpecMemberBuilder.builder(member)
+                .dependsOn(waitedFor(member.dependsOn(), vms))
+                .build());
+      }
+    }
+    return spec.withVirtualMachines(members);
+  }
 
-    private static @Nullable List<String> waitedFor(
-            @Nullable List<String> others, Set<String> absent) {
-        return others == null ? null : others.stream().filter(vm -> !absent.contains(vm)).toList();
-    }
+  private static @Nullable List<String> waitedFor(
+      @Nullable List<String> others, Set<String> absent) {
+    return others == null ? null : others.stream().filter(vm -> !absent.contains(vm)).toList();
+  }
 
-    /** The reason as text for users; empty if there are no excess VMs. */
-    public Optional<String> refusal() {
-        return vms.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "VM limit reached (%d protected, limit %d); not protected: VM %s"
-                                .formatted(has, allowed, String.join(", ", vms)));
-    }
+  /** The reason as text for users; empty if there are no excess VMs. */
+  public Optional<String> refusal() {
+    return vms.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "VM limit reached (%d protected, limit %d); not protected: VM %s"
+                .formatted(has, allowed, String.join(", ", vms)));
+  }
 }

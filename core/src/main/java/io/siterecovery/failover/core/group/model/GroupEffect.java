@@ -19,176 +19,171 @@ import java.util.Set;
  */
 public sealed interface GroupEffect {
 
-    /** The cluster whose API server is called; empty for the quorum cluster. */
-    default Optional<ClusterId> site() {
-        return switch (this) {
-            case CreateOwnership _, WriteOwnership _ -> Optional.empty();
-            case PatchVm e -> Optional.of(e.cluster());
-            case UnpinRevisions e -> Optional.of(e.cluster());
-            case Fence e -> Optional.of(e.cluster());
-            case Unfence e -> Optional.of(e.cluster());
-            case MakeCopy e -> Optional.of(e.cluster());
-            case UpdateCopy e -> Optional.of(e.cluster());
-            case Settle e -> e.cluster();
-            case RecordOrigin e -> Optional.of(e.cluster());
-            case RecordLabels e -> Optional.of(e.cluster());
-            case DeleteCopy e -> Optional.of(e.cluster());
-            case SealCopy e -> Optional.of(e.cluster());
-            case WriteStatus e -> e.cluster();
-        };
+  /** The cluster whose API server is called; empty for the quorum cluster. */
+  default Optional<ClusterId> site() {
+    return switch (this) {
+      case CreateOwnership _, WriteOwnership _ -> Optional.empty();
+      case PatchVm e -> Optional.of(e.cluster());
+      case UnpinRevisions e -> Optional.of(e.cluster());
+      case Fence e -> Optional.of(e.cluster());
+      case Unfence e -> Optional.of(e.cluster());
+      case MakeCopy e -> Optional.of(e.cluster());
+      case UpdateCopy e -> Optional.of(e.cluster());
+      case Settle e -> e.cluster();
+      case RecordOrigin e -> Optional.of(e.cluster());
+      case RecordLabels e -> Optional.of(e.cluster());
+      case DeleteCopy e -> Optional.of(e.cluster());
+      case SealCopy e -> Optional.of(e.cluster());
+      case WriteStatus e -> e.cluster();
+    };
+  }
+
+  record CreateOwnership(Ownership first) implements GroupEffect {}
+
+  record WriteOwnership(ObservedOwnership observed, Ownership next) implements GroupEffect {}
+
+  /**
+   * Sets a VM's fencing token and power state in a single write, which fails if the VM has changed
+   * since it was observed.
+   *
+   * @param claim the new fencing token; never lower than the current one
+   * @param tolerates taint keys that the VM must tolerate when it starts
+   * @param switchedBack value of the conflict counter annotation; empty unless another tool changed
+   *     the power state
+   */
+  record PatchVm(
+      ClusterId cluster,
+      String name,
+      VirtualMachineFact observed,
+      FencingToken claim,
+      Power power,
+      Set<String> tolerates,
+      String switchedBack,
+      Means means)
+      implements GroupEffect {
+
+    public PatchVm(
+        ClusterId cluster,
+        String name,
+        VirtualMachineFact observed,
+        FencingToken claim,
+        Power power) {
+      this(cluster, name, observed, claim, power, Set.of(), "", Means.SPEC);
     }
 
-    record CreateOwnership(Ownership first) implements GroupEffect {}
-
-    record WriteOwnership(ObservedOwnership observed, Ownership next) implements GroupEffect {}
-
-    /**
-     * Sets a VM's fencing token and power state in a single write, which fails if the VM has
-     * changed since it was observed.
-     *
-     * @param claim the new fencing token; never lower than the current one
-     * @param tolerates taint keys that the VM must tolerate when it starts
-     * @param switchedBack value of the conflict counter annotation; empty unless another tool
-     *     changed the power state
-     */
-    record PatchVm(
-            ClusterId cluster,
-            String name,
-            VirtualMachineFact observed,
-            FencingToken claim,
-            Power power,
-            Set<String> tolerates,
-            String switchedBack,
-            Means means)
-            implements GroupEffect {
-
-        public PatchVm(
-                ClusterId cluster,
-                String name,
-                VirtualMachineFact observed,
-                FencingToken claim,
-                Power power) {
-            this(cluster, name, observed, claim, power, Set.of(), "", Means.SPEC);
-        }
-
-        /** Whether the write halts the VM. */
-        public boolean halts() {
-            return switch (power) {
-                case STOP, LOCK_OFF, LOCK_FINISHED -> true;
-                case AS_IT_IS, START, AS_BEFORE, KEPT_OFF, KEPT_FINISHED, KEPT_ON -> false;
-            };
-        }
-
-        public PatchVm by(Means other) {
-            return new PatchVm(
-                    cluster, name, observed, claim, power, tolerates, switchedBack, other);
-        }
+    /** Whether the write halts the VM. */
+    public boolean halts() {
+      return switch (power) {
+        case STOP, LOCK_OFF, LOCK_FINISHED -> true;
+        case AS_IT_IS, START, AS_BEFORE, KEPT_OFF, KEPT_FINISHED, KEPT_ON -> false;
+      };
     }
 
-    /** How the power state of a VM is changed. */
-    enum Means {
-        /** KubeVirt follows the VM's spec. */
-        SPEC,
-        /** The guest's file systems are frozen and the VM is powered off, instead of shut down. */
-        QUIESCE,
-        /** The guest should be quiesced, but shuts down because its agent is not connected. */
-        SHUTDOWN_WITHOUT_AGENT,
-        /** The VM gets the run strategy {@code Manual}, and KubeVirt is asked to start it. */
-        START_REQUEST
+    public PatchVm by(Means other) {
+      return new PatchVm(cluster, name, observed, claim, power, tolerates, switchedBack, other);
     }
+  }
 
-    enum Power {
-        AS_IT_IS,
-        START,
-        STOP,
-        /**
-         * Halt a VM that its owner had switched off. Afterwards neither KubeVirt nor a failover
-         * starts it.
-         */
-        LOCK_OFF,
-        /**
-         * Halt a VM with the run strategy {@code Once} that has finished. Afterwards neither
-         * KubeVirt nor a failover starts it.
-         */
-        LOCK_FINISHED,
-        /** Restore the original run strategy of a running VM. */
-        AS_BEFORE,
-        /** Record on a stopped VM that a failover must not start it. */
-        KEPT_OFF,
-        /** Record on a finished {@code Once} VM that a failover must not start it. */
-        KEPT_FINISHED,
-        /** Record on a stopped VM that a failover must start it. */
-        KEPT_ON
-    }
+  /** How the power state of a VM is changed. */
+  enum Means {
+    /** KubeVirt follows the VM's spec. */
+    SPEC,
+    /** The guest's file systems are frozen and the VM is powered off, instead of shut down. */
+    QUIESCE,
+    /** The guest should be quiesced, but shuts down because its agent is not connected. */
+    SHUTDOWN_WITHOUT_AGENT,
+    /** The VM gets the run strategy {@code Manual}, and KubeVirt is asked to start it. */
+    START_REQUEST
+  }
 
+  enum Power {
+    AS_IT_IS,
+    START,
+    STOP,
     /**
-     * Removes {@code revisionName} from the instance type or the preference of a VM.
-     *
-     * @param fields {@code instancetype}, {@code preference} or both
+     * Halt a VM that its owner had switched off. Afterwards neither KubeVirt nor a failover starts
+     * it.
      */
-    record UnpinRevisions(
-            ClusterId cluster, String name, VirtualMachineFact observed, List<String> fields)
-            implements GroupEffect {}
-
-    /** Adds VMs to the fence of a cluster, so that they cannot be started there. */
-    record Fence(
-            ClusterId cluster, Optional<FenceFact> observed, Set<String> vms, FencingToken claim)
-            implements GroupEffect {}
-
-    /** Removes VMs from the fence at the active site. */
-    record Unfence(ClusterId cluster, FenceFact observed, Set<String> vms) implements GroupEffect {}
-
+    LOCK_OFF,
     /**
-     * Creates the group's object on a cluster.
-     *
-     * @param copyOf uid of the original
-     * @param origin the {@link io.siterecovery.failover.core.group.membership.CopyOrigin}; empty if
-     *     it is not known
+     * Halt a VM with the run strategy {@code Once} that has finished. Afterwards neither KubeVirt
+     * nor a failover starts it.
      */
-    record MakeCopy(ClusterId cluster, ProtectionGroupSpec spec, String copyOf, String origin)
-            implements GroupEffect {}
+    LOCK_FINISHED,
+    /** Restore the original run strategy of a running VM. */
+    AS_BEFORE,
+    /** Record on a stopped VM that a failover must not start it. */
+    KEPT_OFF,
+    /** Record on a finished {@code Once} VM that a failover must not start it. */
+    KEPT_FINISHED,
+    /** Record on a stopped VM that a failover must start it. */
+    KEPT_ON
+  }
 
-    /** Changes the spec of the group's object on a cluster. */
-    record UpdateCopy(ClusterId cluster, String resourceVersion, ProtectionGroupSpec spec)
-            implements GroupEffect {}
+  /**
+   * Removes {@code revisionName} from the instance type or the preference of a VM.
+   *
+   * @param fields {@code instancetype}, {@code preference} or both
+   */
+  record UnpinRevisions(
+      ClusterId cluster, String name, VirtualMachineFact observed, List<String> fields)
+      implements GroupEffect {}
 
-    /**
-     * Writes a spec and annotations to an object of the group that a user created, so that the
-     * original and its copy agree.
-     *
-     * @param cluster empty for the object in {@code dr-<d>}
-     */
-    record Settle(
-            Optional<ClusterId> cluster,
-            Copy observed,
-            ProtectionGroupSpec spec,
-            Map<String, String> annotations)
-            implements GroupEffect {}
+  /** Adds VMs to the fence of a cluster, so that they cannot be started there. */
+  record Fence(ClusterId cluster, Optional<FenceFact> observed, Set<String> vms, FencingToken claim)
+      implements GroupEffect {}
 
-    /**
-     * Records which cluster has the original of a copy.
-     *
-     * @param origin empty: the object becomes the original
-     */
-    record RecordOrigin(ClusterId cluster, String resourceVersion, Optional<String> origin)
-            implements GroupEffect {}
+  /** Removes VMs from the fence at the active site. */
+  record Unfence(ClusterId cluster, FenceFact observed, Set<String> vms) implements GroupEffect {}
 
-    /**
-     * Records the labels of the original on its copy; {@code annotation} is empty if it has none.
-     */
-    record RecordLabels(ClusterId cluster, String resourceVersion, String annotation)
-            implements GroupEffect {}
+  /**
+   * Creates the group's object on a cluster.
+   *
+   * @param copyOf uid of the original
+   * @param origin the {@link io.siterecovery.failover.core.group.membership.CopyOrigin}; empty if
+   *     it is not known
+   */
+  record MakeCopy(ClusterId cluster, ProtectionGroupSpec spec, String copyOf, String origin)
+      implements GroupEffect {}
 
-    /** Records a copy's UID, to prove later that the control plane created this exact object. */
-    record SealCopy(ClusterId cluster, String uid) implements GroupEffect {}
+  /** Changes the spec of the group's object on a cluster. */
+  record UpdateCopy(ClusterId cluster, String resourceVersion, ProtectionGroupSpec spec)
+      implements GroupEffect {}
 
-    record DeleteCopy(ClusterId cluster, String uid, String resourceVersion)
-            implements GroupEffect {}
+  /**
+   * Writes a spec and annotations to an object of the group that a user created, so that the
+   * original and its copy agree.
+   *
+   * @param cluster empty for the object in {@code dr-<d>}
+   */
+  record Settle(
+      Optional<ClusterId> cluster,
+      Copy observed,
+      ProtectionGroupSpec spec,
+      Map<String, String> annotations)
+      implements GroupEffect {}
 
-    /**
-     * @param cluster empty for the group's object in {@code dr-<d>}
-     */
-    record WriteStatus(
-            Optional<ClusterId> cluster, String resourceVersion, ProtectionGroupStatus status)
-            implements GroupEffect {}
+  /**
+   * Records which cluster has the original of a copy.
+   *
+   * @param origin empty: the object becomes the original
+   */
+  record RecordOrigin(ClusterId cluster, String resourceVersion, Optional<String> origin)
+      implements GroupEffect {}
+
+  /** Records the labels of the original on its copy; {@code annotation} is empty if it has none. */
+  record RecordLabels(ClusterId cluster, String resourceVersion, String annotation)
+      implements GroupEffect {}
+
+  /** Records a copy's UID, to prove later that the control plane created this exact object. */
+  record SealCopy(ClusterId cluster, String uid) implements GroupEffect {}
+
+  record DeleteCopy(ClusterId cluster, String uid, String resourceVersion) implements GroupEffect {}
+
+  /**
+   * @param cluster empty for the group's object in {@code dr-<d>}
+   */
+  record WriteStatus(
+      Optional<ClusterId> cluster, String resourceVersion, ProtectionGroupStatus status)
+      implements GroupEffect {}
 }

@@ -33,218 +33,213 @@ import java.util.stream.Stream;
  *     disks that only this site has; {@code disks} does not contain them
  */
 public record Member(
-        String name,
-        Optional<VirtualMachineFact> vm,
-        Optional<VirtualMachineInstanceFact> instance,
-        List<LauncherPodFact> launchers,
-        List<Disk> disks,
-        Optional<String> takenBy,
-        Optional<Demand> demand,
-        Set<String> localDiscs) {
+    String name,
+    Optional<VirtualMachineFact> vm,
+    Optional<VirtualMachineInstanceFact> instance,
+    List<LauncherPodFact> launchers,
+    List<Disk> disks,
+    Optional<String> takenBy,
+    Optional<Demand> demand,
+    Set<String> localDiscs) {
 
-    public Member(
-            String name,
-            Optional<VirtualMachineFact> vm,
-            Optional<VirtualMachineInstanceFact> instance,
-            List<LauncherPodFact> launchers,
-            List<Disk> disks,
-            Optional<String> takenBy) {
-        this(name, vm, instance, launchers, disks, takenBy, Optional.empty(), Set.of());
+  public Member(
+      String name,
+      Optional<VirtualMachineFact> vm,
+      Optional<VirtualMachineInstanceFact> instance,
+      List<LauncherPodFact> launchers,
+      List<Disk> disks,
+      Optional<String> takenBy) {
+    this(name, vm, instance, launchers, disks, takenBy, Optional.empty(), Set.of());
+  }
+
+  /** UP if the VMI runs; DOWN if nothing is left of the VM that could write. */
+  public Power power() {
+    if (instance.filter(VirtualMachineInstanceFact::isRunning).isPresent()) {
+      return Power.UP;
+    }
+    boolean gone = guestIsGone() && disks.stream().noneMatch(Disk::attached);
+    return gone ? Power.DOWN : Power.BETWEEN;
+  }
+
+  /**
+   * Whether nothing is left of this VM that could write. A disk may still be attached if another VM
+   * shares it.
+   */
+  public boolean leavesDisksAlone() {
+    return guestIsGone() && disks.stream().noneMatch(d -> d.attached() && d.sharedWith().isEmpty());
+  }
+
+  private boolean guestIsGone() {
+    return instance.map(VirtualMachineInstanceFact::isFinal).orElse(true) && launchers.isEmpty();
+  }
+
+  /**
+   * Nodes on which the guest runs or ran; an empty name stands for an unknown node. KubeVirt sets
+   * the node of a VMI when the guest starts. Until then only the launcher pod shows the node.
+   */
+  public Set<String> guestHosts() {
+    Set<String> hosts = new TreeSet<>();
+    instance
+        .filter(i -> !i.isFinal())
+        .map(i -> Objects.requireNonNullElse(i.node(), ""))
+        .filter(node -> !node.isEmpty() || launchers.isEmpty())
+        .ifPresent(hosts::add);
+    for (LauncherPodFact pod : launchers) {
+      hosts.add(Objects.requireNonNullElse(pod.node(), ""));
+    }
+    return hosts;
+  }
+
+  public boolean halted() {
+    return vm.filter(VirtualMachineFact::halted).isPresent();
+  }
+
+  /** Whether a VMI that has to end still exists. The VM cannot start until it is gone. */
+  public boolean isTerminating() {
+    return instance.filter(i -> i.meta().deleting() || (halted() && !i.isFinal())).isPresent();
+  }
+
+  boolean hasPendingStart() {
+    return vm.filter(VirtualMachineFact::hasPendingStart).isPresent();
+  }
+
+  /** Nodes on which something is left of the VM that could write. */
+  public Set<String> hosts() {
+    Set<String> hosts = guestHosts();
+    for (Disk disk : disks) {
+      for (VolumeAttachmentFact attachment : disk.attachments().values()) {
+        hosts.add(attachment.node());
+      }
+    }
+    return hosts;
+  }
+
+  /**
+   * The effective power state. A halted VM no longer counts as running even if its VMI exists, and
+   * a VM with a pending start request does not count as stopped.
+   */
+  public Power effectivePower(GroupObservation.Site site) {
+    return switch (power()) {
+      case UP -> halted() ? Power.BETWEEN : Power.UP;
+      case DOWN -> PowerSwitch.mayStartByRequest(site, this) ? Power.BETWEEN : Power.DOWN;
+      case BETWEEN -> Power.BETWEEN;
+    };
+  }
+
+  /**
+   * Whether the VM is running and ready. A halted VM is never ready.
+   *
+   * @param byAgent whether readiness means a connected guest agent instead of the VM's own probes
+   */
+  public boolean ready(boolean byAgent) {
+    return vm.filter(v -> !v.halted() && !v.meta().deleting()).isPresent()
+        && instance
+            .filter(VirtualMachineInstanceFact::isRunning)
+            .filter(i -> byAgent ? i.agentAnswers() : i.ready())
+            .isPresent();
+  }
+
+  /** Whether the VM cannot start without this object. */
+  public boolean needs(ObjectRef id) {
+    boolean isDisk =
+        disks.stream()
+            .anyMatch(
+                disk ->
+                    disk.claim().equals(id.name())
+                        || disk.pvc()
+                            .map(PersistentVolumeClaimFact::volumeName)
+                            .filter(id.name()::equals)
+                            .isPresent());
+    return isDisk
+        || (id.kind().equals(ResourceKind.VIRTUAL_MACHINE) && id.name().equals(name))
+        || vm
+            .map(VirtualMachineFact::definition)
+            .map(VirtualMachineDefinition::needs)
+            .orElse(List.of())
+            .stream()
+            .anyMatch(
+                need -> need.kind().equals(id.kind().qualified()) && need.name().equals(id.name()));
+  }
+
+  /** The reason that KubeVirt gives for not starting the VM; empty if there is none. */
+  public String problem() {
+    if (halted() || power() == Power.UP) {
+      return "";
+    }
+    if (isTerminating()) {
+      return "its previous VMI is still terminating";
+    }
+    Optional<String> status =
+        vm.map(VirtualMachineFact::printableStatus)
+            .filter(word -> word.contains("Err") || word.contains("BackOff"));
+    Optional<String> reason = vm.map(VirtualMachineFact::problem);
+    return Stream.concat(status.stream(), reason.stream()).collect(Collectors.joining(": "));
+  }
+
+  public Optional<FencingToken> claim() {
+    return vm.map(v -> v.meta().annotations().get(ApiGroups.CLAIM)).flatMap(FencingToken::parse);
+  }
+
+  /**
+   * A disk of the VM at this site.
+   *
+   * @param attachments VolumeAttachments of the disk's volume, by name
+   * @param sharedWith other users of the same PersistentVolumeClaim or DRBD resource, as text for
+   *     users
+   * @param isElsewhere whether another site has a PersistentVolumeClaim of the same name
+   */
+  public record Disk(
+      String claim,
+      Optional<PersistentVolumeClaimFact> pvc,
+      Optional<PersistentVolumeFact> pv,
+      Optional<StorageClassFact> storageClass,
+      Map<String, VolumeAttachmentFact> attachments,
+      Optional<String> sharedWith,
+      boolean isElsewhere) {
+
+    public boolean attached() {
+      return !attachments.isEmpty();
     }
 
-    /** UP if the VMI runs; DOWN if nothing is left of the VM that could write. */
-    public Power power() {
-        if (instance.filter(VirtualMachineInstanceFact::isRunning).isPresent()) {
-            return Power.UP;
-        }
-        boolean gone = guestIsGone() && disks.stream().noneMatch(Disk::attached);
-        return gone ? Power.DOWN : Power.BETWEEN;
+    /** Whether the PVC has or names a volume, so that the disk may hold data. */
+    public boolean hasVolume() {
+      return pv.isPresent() || pvc.map(PersistentVolumeClaimFact::volumeName).isPresent();
+    }
+
+    public Disk notAttachedTo(Set<String> hosts) {
+      Map<String, VolumeAttachmentFact> own = new HashMap<>(attachments);
+      own.values().removeIf(attachment -> hosts.contains(attachment.node()));
+      return new Disk(claim, pvc, pv, storageClass, own, sharedWith, isElsewhere);
+    }
+
+    /** Whether the DRBD Operator created the disk at both sites. It also manages the disk. */
+    public boolean isOfDrbdOperator() {
+      return pv.filter(PersistentVolumeFact::replicatedByOperator).isPresent();
+    }
+
+    /** Whether the PersistentVolumeClaim was bound to a volume that no longer exists. */
+    public boolean isLost() {
+      return pvc.filter(claim -> claim.phase().equals("Lost")).isPresent();
     }
 
     /**
-     * Whether nothing is left of this VM that could write. A disk may still be attached if another
-     * VM shares it.
+     * Whether a volume is reserved for the PersistentVolumeClaim, which is bound when its VM
+     * starts.
      */
-    public boolean leavesDisksAlone() {
-        return guestIsGone()
-                && disks.stream().noneMatch(d -> d.attached() && d.sharedWith().isEmpty());
+    public boolean waitsForItsVm() {
+      return pvc.filter(claim -> claim.phase().equals("Pending")).isPresent()
+          && pv.isPresent()
+          && !isReleased();
     }
 
-    private boolean guestIsGone() {
-        return instance.map(VirtualMachineInstanceFact::isFinal).orElse(true)
-                && launchers.isEmpty();
+    /** Whether the PersistentVolumeClaim will be deleted as soon as nothing uses it. */
+    public boolean isBeingDeleted() {
+      return pvc.filter(claim -> claim.meta().deleting()).isPresent();
     }
 
-    /**
-     * Nodes on which the guest runs or ran; an empty name stands for an unknown node. KubeVirt sets
-     * the node of a VMI when the guest starts. Until then only the launcher pod shows the node.
-     */
-    public Set<String> guestHosts() {
-        Set<String> hosts = new TreeSet<>();
-        instance.filter(i -> !i.isFinal())
-                .map(i -> Objects.requireNonNullElse(i.node(), ""))
-                .filter(node -> !node.isEmpty() || launchers.isEmpty())
-                .ifPresent(hosts::add);
-        for (LauncherPodFact pod : launchers) {
-            hosts.add(Objects.requireNonNullElse(pod.node(), ""));
-        }
-        return hosts;
+    /** Whether the PV is still reserved for a deleted PVC, so that no other PVC can bind to it. */
+    public boolean isReleased() {
+      return pv.filter(volume -> volume.phase().equals("Released")).isPresent();
     }
-
-    public boolean halted() {
-        return vm.filter(VirtualMachineFact::halted).isPresent();
-    }
-
-    /** Whether a VMI that has to end still exists. The VM cannot start until it is gone. */
-    public boolean isTerminating() {
-        return instance.filter(i -> i.meta().deleting() || (halted() && !i.isFinal())).isPresent();
-    }
-
-    boolean hasPendingStart() {
-        return vm.filter(VirtualMachineFact::hasPendingStart).isPresent();
-    }
-
-    /** Nodes on which something is left of the VM that could write. */
-    public Set<String> hosts() {
-        Set<String> hosts = guestHosts();
-        for (Disk disk : disks) {
-            for (VolumeAttachmentFact attachment : disk.attachments().values()) {
-                hosts.add(attachment.node());
-            }
-        }
-        return hosts;
-    }
-
-    /**
-     * The effective power state. A halted VM no longer counts as running even if its VMI exists,
-     * and a VM with a pending start request does not count as stopped.
-     */
-    public Power effectivePower(GroupObservation.Site site) {
-        return switch (power()) {
-            case UP -> halted() ? Power.BETWEEN : Power.UP;
-            case DOWN -> PowerSwitch.mayStartByRequest(site, this) ? Power.BETWEEN : Power.DOWN;
-            case BETWEEN -> Power.BETWEEN;
-        };
-    }
-
-    /**
-     * Whether the VM is running and ready. A halted VM is never ready.
-     *
-     * @param byAgent whether readiness means a connected guest agent instead of the VM's own probes
-     */
-    public boolean ready(boolean byAgent) {
-        return vm.filter(v -> !v.halted() && !v.meta().deleting()).isPresent()
-                && instance.filter(VirtualMachineInstanceFact::isRunning)
-                        .filter(i -> byAgent ? i.agentAnswers() : i.ready())
-                        .isPresent();
-    }
-
-    /** Whether the VM cannot start without this object. */
-    public boolean needs(ObjectRef id) {
-        boolean isDisk =
-                disks.stream()
-                        .anyMatch(
-                                disk ->
-                                        disk.claim().equals(id.name())
-                                                || disk.pvc()
-                                                        .map(PersistentVolumeClaimFact::volumeName)
-                                                        .filter(id.name()::equals)
-                                                        .isPresent());
-        return isDisk
-                || (id.kind().equals(ResourceKind.VIRTUAL_MACHINE) && id.name().equals(name))
-                || vm
-                        .map(VirtualMachineFact::definition)
-                        .map(VirtualMachineDefinition::needs)
-                        .orElse(List.of())
-                        .stream()
-                        .anyMatch(
-                                need ->
-                                        need.kind().equals(id.kind().qualified())
-                                                && need.name().equals(id.name()));
-    }
-
-    /** The reason that KubeVirt gives for not starting the VM; empty if there is none. */
-    public String problem() {
-        if (halted() || power() == Power.UP) {
-            return "";
-        }
-        if (isTerminating()) {
-            return "its previous VMI is still terminating";
-        }
-        Optional<String> status =
-                vm.map(VirtualMachineFact::printableStatus)
-                        .filter(word -> word.contains("Err") || word.contains("BackOff"));
-        Optional<String> reason = vm.map(VirtualMachineFact::problem);
-        return Stream.concat(status.stream(), reason.stream()).collect(Collectors.joining(": "));
-    }
-
-    public Optional<FencingToken> claim() {
-        return vm.map(v -> v.meta().annotations().get(ApiGroups.CLAIM))
-                .flatMap(FencingToken::parse);
-    }
-
-    /**
-     * A disk of the VM at this site.
-     *
-     * @param attachments VolumeAttachments of the disk's volume, by name
-     * @param sharedWith other users of the same PersistentVolumeClaim or DRBD resource, as text for
-     *     users
-     * @param isElsewhere whether another site has a PersistentVolumeClaim of the same name
-     */
-    public record Disk(
-            String claim,
-            Optional<PersistentVolumeClaimFact> pvc,
-            Optional<PersistentVolumeFact> pv,
-            Optional<StorageClassFact> storageClass,
-            Map<String, VolumeAttachmentFact> attachments,
-            Optional<String> sharedWith,
-            boolean isElsewhere) {
-
-        public boolean attached() {
-            return !attachments.isEmpty();
-        }
-
-        /** Whether the PVC has or names a volume, so that the disk may hold data. */
-        public boolean hasVolume() {
-            return pv.isPresent() || pvc.map(PersistentVolumeClaimFact::volumeName).isPresent();
-        }
-
-        public Disk notAttachedTo(Set<String> hosts) {
-            Map<String, VolumeAttachmentFact> own = new HashMap<>(attachments);
-            own.values().removeIf(attachment -> hosts.contains(attachment.node()));
-            return new Disk(claim, pvc, pv, storageClass, own, sharedWith, isElsewhere);
-        }
-
-        /** Whether the DRBD Operator created the disk at both sites. It also manages the disk. */
-        public boolean isOfDrbdOperator() {
-            return pv.filter(PersistentVolumeFact::replicatedByOperator).isPresent();
-        }
-
-        /** Whether the PersistentVolumeClaim was bound to a volume that no longer exists. */
-        public boolean isLost() {
-            return pvc.filter(claim -> claim.phase().equals("Lost")).isPresent();
-        }
-
-        /**
-         * Whether a volume is reserved for the PersistentVolumeClaim, which is bound when its VM
-         * starts.
-         */
-        public boolean waitsForItsVm() {
-            return pvc.filter(claim -> claim.phase().equals("Pending")).isPresent()
-                    && pv.isPresent()
-                    && !isReleased();
-        }
-
-        /** Whether the PersistentVolumeClaim will be deleted as soon as nothing uses it. */
-        public boolean isBeingDeleted() {
-            return pvc.filter(claim -> claim.meta().deleting()).isPresent();
-        }
-
-        /**
-         * Whether the PV is still reserved for a deleted PVC, so that no other PVC can bind to it.
-         */
-        public boolean isReleased() {
-            return pv.filter(volume -> volume.phase().equals("Released")).isPresent();
-        }
-    }
+  }
 }

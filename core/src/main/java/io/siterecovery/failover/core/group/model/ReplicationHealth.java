@@ -34,210 +34,205 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicationHealth {
 
-    /** Limits the volumes listed, to bound the size of the status. */
-    private static final int MAX_VOLUMES = 20;
+  /** Limits the volumes listed, to bound the size of the status. */
+  private static final int MAX_VOLUMES = 20;
 
-    private static final int MAX_FAULTS = 6;
+  private static final int MAX_FAULTS = 6;
 
-    private record VolumeKey(String resource, int number) {}
+  private record VolumeKey(String resource, int number) {}
 
-    private final Replication replication;
-    private final Indexed<GroupVolume> volumesByVm;
-    private final List<ClusterId> sites;
-    private final Optional<ClusterId> activeSite;
-    private final Instant now;
-    private final Map<VolumeKey, Replicas> replicas = new HashMap<>();
-    private @Nullable Health verdict;
+  private final Replication replication;
+  private final Indexed<GroupVolume> volumesByVm;
+  private final List<ClusterId> sites;
+  private final Optional<ClusterId> activeSite;
+  private final Instant now;
+  private final Map<VolumeKey, Replicas> replicas = new HashMap<>();
+  private @Nullable Health verdict;
 
-    /**
-     * @param activeSite the active site; the standby site must also be able to use the disks
-     */
-    public ReplicationHealth(
-            Replication replication,
-            List<ClusterId> sites,
-            Optional<ClusterId> activeSite,
-            Instant now) {
-        this.replication = replication;
-        this.volumesByVm = Indexed.by(GroupVolume::vm, replication.volumes());
-        this.sites = List.copyOf(sites);
-        this.activeSite = activeSite;
-        this.now = now;
+  /**
+   * @param activeSite the active site; the standby site must also be able to use the disks
+   */
+  public ReplicationHealth(
+      Replication replication, List<ClusterId> sites, Optional<ClusterId> activeSite, Instant now) {
+    this.replication = replication;
+    this.volumesByVm = Indexed.by(GroupVolume::vm, replication.volumes());
+    this.sites = List.copyOf(sites);
+    this.activeSite = activeSite;
+    this.now = now;
+  }
+
+  /** The worst verdict of all volumes, and the faults of each volume, the worst first. */
+  public Health verdict() {
+    Health known = verdict;
+    if (known == null) {
+      known = evaluate();
+      verdict = known;
     }
+    return known;
+  }
 
-    /** The worst verdict of all volumes, and the faults of each volume, the worst first. */
-    public Health verdict() {
-        Health known = verdict;
-        if (known == null) {
-            known = evaluate();
-            verdict = known;
+  private Health evaluate() {
+    // An unknown disk is in this list as a volume with a fault. So the list is empty only if
+    // the VMs have no disks.
+    List<Health> all = replication.volumes().stream().map(this::of).toList();
+    List<Health> faulty =
+        Stream.of(State.DEGRADED, State.UNKNOWN)
+            .flatMap(v -> all.stream().filter(h -> h.state() == v))
+            .toList();
+    return faulty.isEmpty()
+        ? new Health(State.HEALTHY, "")
+        : new Health(
+            faulty.getFirst().state(),
+            some(faulty.stream().map(Health::reason).toList(), MAX_VOLUMES, "; "),
+            Resync.of(replication, now));
+  }
+
+  private static String some(List<String> all, int max, String between) {
+    String named = String.join(between, all.stream().limit(max).toList());
+    return all.size() > max ? named + " and " + (all.size() - max) + " more" : named;
+  }
+
+  /** InSync, Syncing, OutOfSync or Unknown. */
+  public String syncState() {
+    return switch (verdict().state()) {
+      case HEALTHY -> "InSync";
+      case UNKNOWN -> "Unknown";
+      case DEGRADED -> verdict().resync().isPresent() ? "Syncing" : "OutOfSync";
+    };
+  }
+
+  /**
+   * The volumes of one member for its status.
+   *
+   * @param local the site whose disks are called local
+   * @param before the volumes in the present status; a volume with an unchanged state keeps its
+   *     {@code since}
+   */
+  public List<VolumeStatus> volumes(ClusterId local, String vm, Collection<VolumeStatus> before) {
+    Set<String> claims = new HashSet<>();
+    return volumesByVm.with(vm).stream()
+        // A PVC that maps to different volumes at the two sites appears twice. The status
+        // shows one entry; the health covers both.
+        .filter(v -> claims.add(v.pvc()))
+        .map(v -> status(local, v, before))
+        .toList();
+  }
+
+  private Health of(GroupVolume volume) {
+    if (volume.resource().isEmpty()) {
+      return new Health(State.UNKNOWN, volume.describe() + ": " + volume.fault());
+    }
+    String resource = volume.resource().get();
+    List<Fault> faults = faults(replicas(resource, volume.number()));
+    if (faults.isEmpty()) {
+      return new Health(State.HEALTHY, "");
+    }
+    List<String> reported =
+        Stream.of(true, false)
+            .flatMap(known -> faults.stream().filter(f -> f.known() == known))
+            .map(Fault::message)
+            .toList();
+    return new Health(
+        faults.stream().anyMatch(Fault::known) ? State.DEGRADED : State.UNKNOWN,
+        "%s: %s (DRBD %s)"
+            .formatted(volume.describe(), some(reported, MAX_FAULTS, ", "), resource));
+  }
+
+  /**
+   * The faults that would fail replication verification in a planned failover, even after the VMs
+   * stop.
+   */
+  private List<Fault> faults(Replicas replicas) {
+    List<Fault> faults = new ArrayList<>();
+    activeSite.flatMap(replicas::allOutdated).ifPresent(faults::add);
+    for (ClusterId site : sites) {
+      faults.addAll(replicas.unreachableNodes(site));
+      faults.addAll(replicas.incompleteDisks(site));
+      faults.addAll(replicas.connections(site, _ -> true));
+      for (ClusterId other : sites) {
+        if (!other.equals(site)) {
+          faults.addAll(replicas.missingConnections(site, other));
         }
-        return known;
+      }
+      if (activeSite.filter(site::equals).isPresent()) {
+        faults.addAll(replicas.unreported(site));
+        faults.addAll(replicas.suspendedPrimaries(site));
+      } else {
+        // The active site can run diskless on the other site's replicas, so a missing disk
+        // is a fault only at the standby site.
+        faults.addAll(replicas.missingDisks(site));
+        faults.addAll(replicas.writeObstacles(site));
+      }
     }
+    return faults;
+  }
 
-    private Health evaluate() {
-        // An unknown disk is in this list as a volume with a fault. So the list is empty only if
-        // the VMs have no disks.
-        List<Health> all = replication.volumes().stream().map(this::of).toList();
-        List<Health> faulty =
-                Stream.of(State.DEGRADED, State.UNKNOWN)
-                        .flatMap(v -> all.stream().filter(h -> h.state() == v))
-                        .toList();
-        return faulty.isEmpty()
-                ? new Health(State.HEALTHY, "")
-                : new Health(
-                        faulty.getFirst().state(),
-                        some(faulty.stream().map(Health::reason).toList(), MAX_VOLUMES, "; "),
-                        Resync.of(replication, now));
-    }
+  private Replicas replicas(String resource, int number) {
+    return replicas.computeIfAbsent(
+        new VolumeKey(resource, number),
+        _ -> new Replicas(replication, resource, number, now, Freshness.REPORT));
+  }
 
-    private static String some(List<String> all, int max, String between) {
-        String named = String.join(between, all.stream().limit(max).toList());
-        return all.size() > max ? named + " and " + (all.size() - max) + " more" : named;
+  /** Findings that do not prevent a failover, but should be corrected. */
+  public List<String> remarks() {
+    List<String> remarks = new ArrayList<>();
+    if (!replication.removed().isEmpty()) {
+      List<String> hosts = replication.removed().stream().sorted().toList();
+      remarks.add("DRBD still lists hosts that no longer exist: " + some(hosts, 6, ", "));
     }
+    for (GroupVolume volume : replication.volumes()) {
+      volume.resource().stream()
+          .map(resource -> replicas(resource, volume.number()))
+          .flatMap(this::lostReplicas)
+          .map(fault -> volume.describe() + ": " + fault.message())
+          .distinct()
+          .forEach(remarks::add);
+    }
+    return remarks;
+  }
 
-    /** InSync, Syncing, OutOfSync or Unknown. */
-    public String syncState() {
-        return switch (verdict().state()) {
-            case HEALTHY -> "InSync";
-            case UNKNOWN -> "Unknown";
-            case DEGRADED -> verdict().resync().isPresent() ? "Syncing" : "OutOfSync";
-        };
-    }
+  /** Disks that the group can do without as long as others work. */
+  private Stream<Fault> lostReplicas(Replicas replicas) {
+    return Stream.concat(
+        sites.stream().flatMap(site -> replicas.failedDisks(site).stream()),
+        activeSite.stream().flatMap(site -> replicas.missingDisks(site).stream()));
+  }
 
-    /**
-     * The volumes of one member for its status.
-     *
-     * @param local the site whose disks are called local
-     * @param before the volumes in the present status; a volume with an unchanged state keeps its
-     *     {@code since}
-     */
-    public List<VolumeStatus> volumes(ClusterId local, String vm, Collection<VolumeStatus> before) {
-        Set<String> claims = new HashSet<>();
-        return volumesByVm.with(vm).stream()
-                // A PVC that maps to different volumes at the two sites appears twice. The status
-                // shows one entry; the health covers both.
-                .filter(v -> claims.add(v.pvc()))
-                .map(v -> status(local, v, before))
-                .toList();
-    }
+  private VolumeStatus status(
+      ClusterId local, GroupVolume volume, Collection<VolumeStatus> before) {
+    Optional<Replicas> replicas =
+        volume.resource().map(resource -> replicas(resource, volume.number()));
+    Optional<String> disk = replicas.flatMap(r -> r.diskAt(local));
+    Optional<PeerVolume> peer = replicas.flatMap(r -> r.reportedBy(local));
+    VolumeStatus fresh =
+        ProtectionGroupStatusVolumeStatusBuilder.builder()
+            .pvc(volume.pvc())
+            .drbdResource(volume.resource().orElse(null))
+            .volume(volume.number())
+            .localDisk(disk.orElse("Unknown"))
+            .peerDisk(peer.map(p -> p.peerDisk().raw()).orElse("Unknown"))
+            .replication(peer.map(p -> p.replication().raw()).orElse("Unknown"))
+            .outOfSyncBytes(
+                peer.map(PeerVolume::outOfSyncBytes).map(ReplicationHealth::roundedUp).orElse(null))
+            .since(now)
+            .build();
+    return before.stream().filter(old -> sameBut(old, fresh)).findFirst().orElse(fresh);
+  }
 
-    private Health of(GroupVolume volume) {
-        if (volume.resource().isEmpty()) {
-            return new Health(State.UNKNOWN, volume.describe() + ": " + volume.fault());
-        }
-        String resource = volume.resource().get();
-        List<Fault> faults = faults(replicas(resource, volume.number()));
-        if (faults.isEmpty()) {
-            return new Health(State.HEALTHY, "");
-        }
-        List<String> reported =
-                Stream.of(true, false)
-                        .flatMap(known -> faults.stream().filter(f -> f.known() == known))
-                        .map(Fault::message)
-                        .toList();
-        return new Health(
-                faults.stream().anyMatch(Fault::known) ? State.DEGRADED : State.UNKNOWN,
-                "%s: %s (DRBD %s)"
-                        .formatted(volume.describe(), some(reported, MAX_FAULTS, ", "), resource));
-    }
+  private static boolean sameBut(VolumeStatus old, VolumeStatus fresh) {
+    return ProtectionGroupStatusVolumeStatusBuilder.builder(old)
+        .since(fresh.since())
+        .standby(null)
+        .lastInSync(null)
+        .build()
+        .equals(fresh);
+  }
 
-    /**
-     * The faults that would fail replication verification in a planned failover, even after the VMs
-     * stop.
-     */
-    private List<Fault> faults(Replicas replicas) {
-        List<Fault> faults = new ArrayList<>();
-        activeSite.flatMap(replicas::allOutdated).ifPresent(faults::add);
-        for (ClusterId site : sites) {
-            faults.addAll(replicas.unreachableNodes(site));
-            faults.addAll(replicas.incompleteDisks(site));
-            faults.addAll(replicas.connections(site, _ -> true));
-            for (ClusterId other : sites) {
-                if (!other.equals(site)) {
-                    faults.addAll(replicas.missingConnections(site, other));
-                }
-            }
-            if (activeSite.filter(site::equals).isPresent()) {
-                faults.addAll(replicas.unreported(site));
-                faults.addAll(replicas.suspendedPrimaries(site));
-            } else {
-                // The active site can run diskless on the other site's replicas, so a missing disk
-                // is a fault only at the standby site.
-                faults.addAll(replicas.missingDisks(site));
-                faults.addAll(replicas.writeObstacles(site));
-            }
-        }
-        return faults;
-    }
-
-    private Replicas replicas(String resource, int number) {
-        return replicas.computeIfAbsent(
-                new VolumeKey(resource, number),
-                _ -> new Replicas(replication, resource, number, now, Freshness.REPORT));
-    }
-
-    /** Findings that do not prevent a failover, but should be corrected. */
-    public List<String> remarks() {
-        List<String> remarks = new ArrayList<>();
-        if (!replication.removed().isEmpty()) {
-            List<String> hosts = replication.removed().stream().sorted().toList();
-            remarks.add("DRBD still lists hosts that no longer exist: " + some(hosts, 6, ", "));
-        }
-        for (GroupVolume volume : replication.volumes()) {
-            volume.resource().stream()
-                    .map(resource -> replicas(resource, volume.number()))
-                    .flatMap(this::lostReplicas)
-                    .map(fault -> volume.describe() + ": " + fault.message())
-                    .distinct()
-                    .forEach(remarks::add);
-        }
-        return remarks;
-    }
-
-    /** Disks that the group can do without as long as others work. */
-    private Stream<Fault> lostReplicas(Replicas replicas) {
-        return Stream.concat(
-                sites.stream().flatMap(site -> replicas.failedDisks(site).stream()),
-                activeSite.stream().flatMap(site -> replicas.missingDisks(site).stream()));
-    }
-
-    private VolumeStatus status(
-            ClusterId local, GroupVolume volume, Collection<VolumeStatus> before) {
-        Optional<Replicas> replicas =
-                volume.resource().map(resource -> replicas(resource, volume.number()));
-        Optional<String> disk = replicas.flatMap(r -> r.diskAt(local));
-        Optional<PeerVolume> peer = replicas.flatMap(r -> r.reportedBy(local));
-        VolumeStatus fresh =
-                ProtectionGroupStatusVolumeStatusBuilder.builder()
-                        .pvc(volume.pvc())
-                        .drbdResource(volume.resource().orElse(null))
-                        .volume(volume.number())
-                        .localDisk(disk.orElse("Unknown"))
-                        .peerDisk(peer.map(p -> p.peerDisk().raw()).orElse("Unknown"))
-                        .replication(peer.map(p -> p.replication().raw()).orElse("Unknown"))
-                        .outOfSyncBytes(
-                                peer.map(PeerVolume::outOfSyncBytes)
-                                        .map(ReplicationHealth::roundedUp)
-                                        .orElse(null))
-                        .since(now)
-                        .build();
-        return before.stream().filter(old -> sameBut(old, fresh)).findFirst().orElse(fresh);
-    }
-
-    private static boolean sameBut(VolumeStatus old, VolumeStatus fresh) {
-        return ProtectionGroupStatusVolumeStatusBuilder.builder(old)
-                .since(fresh.since())
-                .standby(null)
-                .lastInSync(null)
-                .build()
-                .equals(fresh);
-    }
-
-    /**
-     * Rounds up to a power of two, so that not every change in DRBD's statistics causes a status
-     * write.
-     */
-    public static long roundedUp(long bytes) {
-        return bytes <= 1 ? bytes : Long.highestOneBit(bytes - 1) << 1;
-    }
+  /**
+   * Rounds up to a power of two, so that not every change in DRBD's statistics causes a status
+   * write.
+   */
+  public static long roundedUp(long bytes) {
+    return bytes <= 1 ? bytes : Long.highestOneBit(bytes - 1) << 1;
+  }
 }

@@ -11,13 +11,13 @@ import java.util.List;
  * @param whyNone for a group without members, why no VM has joined and what to do; otherwise empty
  */
 public record Selection(List<UnprotectedVm> refused, List<String> unmatched, String whyNone) {
-    public static final Selection NONE = new Selection(List.of(), List.of(), "");
+  public static final Selection NONE = new Selection(List.of(), List.of(), "");
 
-    public List<String> warnings() {
-        return unmatched.stream()
-                .map(
-                        "VM %s does not match spec.selector. It stays protected until you remove it from spec.virtualMachines"
-                                ::formatted)
-                .toList();
-    }
+  public List<String> warnings() {
+    return unmatched.stream()
+        .map(
+            "VM %s does not match spec.selector. It stays protected until you remove it from spec.virtualMachines"
+                ::formatted)
+        .toList();
+  }
 }

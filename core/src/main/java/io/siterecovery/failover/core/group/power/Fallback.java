@@ -14,63 +14,61 @@ import java.util.Optional;
  */
 public record Fallback(Kind kind, String cause, String nextStep) {
 
-    /** The next step after a request was forbidden. */
-    public static final String APPLY_ROLES =
-            "Apply this release's rbac-workload.yaml to the cluster";
+  /** The next step after a request was forbidden. */
+  public static final String APPLY_ROLES = "Apply this release's rbac-workload.yaml to the cluster";
 
-    public static final String CHECK_AGENT =
-            "Check that the QEMU guest agent is running in the guest";
+  public static final String CHECK_AGENT =
+      "Check that the QEMU guest agent is running in the guest";
 
-    /** What was done instead. */
-    public enum Kind {
-        SHUTDOWN("QuiesceFailed", "The guest is shut down instead of quiesced"),
-        FROZEN_SHUTDOWN(
-                "QuiesceFailed",
-                "The guest was frozen but not powered off, so it shuts down after it thaws"),
-        STAYS_FROZEN("UnfreezeFailed", "The guest's file systems stay frozen for up to 20 s"),
-        START_BY_SPEC(
-                "StartRequestFailed",
-                "The VM has runStrategy Always instead of Manual until it runs"),
-        REQUEST_STAYS(
-                "StartRequestNotCancelled",
-                "The pending start request was not cancelled, so KubeVirt may start the halted VM"),
-        UNCHECKED_START(
-                "MigrationCheckSkipped",
-                "The VM is started without checking whether it was migrated to another cluster");
+  /** What was done instead. */
+  public enum Kind {
+    SHUTDOWN("QuiesceFailed", "The guest is shut down instead of quiesced"),
+    FROZEN_SHUTDOWN(
+        "QuiesceFailed",
+        "The guest was frozen but not powered off, so it shuts down after it thaws"),
+    STAYS_FROZEN("UnfreezeFailed", "The guest's file systems stay frozen for up to 20 s"),
+    START_BY_SPEC(
+        "StartRequestFailed", "The VM has runStrategy Always instead of Manual until it runs"),
+    REQUEST_STAYS(
+        "StartRequestNotCancelled",
+        "The pending start request was not cancelled, so KubeVirt may start the halted VM"),
+    UNCHECKED_START(
+        "MigrationCheckSkipped",
+        "The VM is started without checking whether it was migrated to another cluster");
 
-        private final String reason;
-        private final String outcome;
+    private final String reason;
+    private final String outcome;
 
-        Kind(String reason, String outcome) {
-            this.reason = reason;
-            this.outcome = outcome;
-        }
-
-        /** The reason of the Event, and the label of the metric. */
-        public String reason() {
-            return reason;
-        }
+    Kind(String reason, String outcome) {
+      this.reason = reason;
+      this.outcome = outcome;
     }
 
-    /** The fallback that the decision itself has chosen; empty if the write is as intended. */
-    public static Optional<Fallback> of(PatchVm patch) {
-        if (patch.means() == Means.SHUTDOWN_WITHOUT_AGENT) {
-            return Optional.of(
-                    new Fallback(Kind.SHUTDOWN, "the guest agent is not connected", CHECK_AGENT));
-        }
-        if (patch.power() == Power.START
-                && patch.means() == Means.SPEC
-                && PowerSwitch.isManual(patch.observed())) {
-            return Optional.of(
-                    new Fallback(
-                            Kind.START_BY_SPEC,
-                            "no admission policy enforces the fence on this cluster",
-                            "See the Fenced condition of the ProtectionGroup"));
-        }
-        return Optional.empty();
+    /** The reason of the Event, and the label of the metric. */
+    public String reason() {
+      return reason;
     }
+  }
 
-    public String message() {
-        return "%s: %s. %s".formatted(kind.outcome, cause, nextStep);
+  /** The fallback that the decision itself has chosen; empty if the write is as intended. */
+  public static Optional<Fallback> of(PatchVm patch) {
+    if (patch.means() == Means.SHUTDOWN_WITHOUT_AGENT) {
+      return Optional.of(
+          new Fallback(Kind.SHUTDOWN, "the guest agent is not connected", CHECK_AGENT));
     }
+    if (patch.power() == Power.START
+        && patch.means() == Means.SPEC
+        && PowerSwitch.isManual(patch.observed())) {
+      return Optional.of(
+          new Fallback(
+              Kind.START_BY_SPEC,
+              "no admission policy enforces the fence on this cluster",
+              "See the Fenced condition of the ProtectionGroup"));
+    }
+    return Optional.empty();
+  }
+
+  public String message() {
+    return "%s: %s. %s".formatted(kind.outcome, cause, nextStep);
+  }
 }

@@ -16,44 +16,45 @@ import java.util.Optional;
  */
 public record MigratedVms(GroupObservation observed) {
 
-    boolean include(Member member) {
-        // This runs for each VM in each decision, and streams would take most of the time of a
-        // decision.
-        for (Site site : observed.sites()) {
-            if (site.member(member.name()).filter(MigratedVms::isRecorded).isPresent()) {
-                return true;
-            }
-        }
-        return false;
+  boolean include(Member member) {
+    // This runs for each VM in each decision, and streams would take most of the time of a
+    // decision.
+    for (Site site : observed.sites()) {
+      if (site.member(member.name()).filter(MigratedVms::isRecorded).isPresent()) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    static boolean isRecorded(Member member) {
-        return PowerSwitch.isOff(member)
-                && member.vm()
-                        .filter(vm -> vm.meta().annotations().containsKey(ApiGroups.MIGRATED_BY))
-                        .isPresent();
-    }
+  static boolean isRecorded(Member member) {
+    return PowerSwitch.isOff(member)
+        && member
+            .vm()
+            .filter(vm -> vm.meta().annotations().containsKey(ApiGroups.MIGRATED_BY))
+            .isPresent();
+  }
 
-    public Optional<Condition> condition() {
-        List<String> away =
-                observed.sites().stream()
-                        .flatMap(site -> site.members().stream())
-                        .filter(MigratedVms::isRecorded)
-                        .map(Member::name)
-                        .distinct()
-                        .toList();
-        return away.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        GroupConditions.condition(
-                                "MigratedAway",
-                                "True",
-                                "RunsElsewhere",
-                                ("these VMs were live-migrated to another cluster and are not"
-                                                + " started here: %s. Remove them from the group. To run one"
-                                                + " here again, stop it on the other cluster, delete its"
-                                                + " VirtualMachineInstanceMigration here, and start it"
-                                                + " with virtctl start")
-                                        .formatted(String.join(", ", away))));
-    }
+  public Optional<Condition> condition() {
+    List<String> away =
+        observed.sites().stream()
+            .flatMap(site -> site.members().stream())
+            .filter(MigratedVms::isRecorded)
+            .map(Member::name)
+            .distinct()
+            .toList();
+    return away.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            GroupConditions.condition(
+                "MigratedAway",
+                "True",
+                "RunsElsewhere",
+                ("these VMs were live-migrated to another cluster and are not"
+                        + " started here: %s. Remove them from the group. To run one"
+                        + " here again, stop it on the other cluster, delete its"
+                        + " VirtualMachineInstanceMigration here, and start it"
+                        + " with virtctl start")
+                    .formatted(String.join(", ", away))));
+  }
 }

@@ -21,46 +21,40 @@ import java.util.Map;
  */
 final class RevisionPins {
 
-    static List<GroupEffect> toRemove(GroupObservation observed, Site site, List<Member> members) {
-        List<GroupEffect> effects = new ArrayList<>();
-        for (Member member : members) {
-            VirtualMachineFact vm = member.vm().orElseThrow();
-            List<String> fields =
-                    vm.revisionPins().stream()
-                            .filter(pin -> pin.inStatus() && isOurs(vm, pin))
-                            .map(RevisionPin::field)
-                            .filter(
-                                    field ->
-                                            isUnpinnedElsewhere(
-                                                    observed, site, member.name(), field))
-                            .toList();
-            if (!fields.isEmpty() && !vm.meta().deleting()) {
-                effects.add(new UnpinRevisions(site.cluster(), member.name(), vm, fields));
-            }
-        }
-        return effects;
+  static List<GroupEffect> toRemove(GroupObservation observed, Site site, List<Member> members) {
+    List<GroupEffect> effects = new ArrayList<>();
+    for (Member member : members) {
+      VirtualMachineFact vm = member.vm().orElseThrow();
+      List<String> fields =
+          vm.revisionPins().stream()
+              .filter(pin -> pin.inStatus() && isOurs(vm, pin))
+              .map(RevisionPin::field)
+              .filter(field -> isUnpinnedElsewhere(observed, site, member.name(), field))
+              .toList();
+      if (!fields.isEmpty() && !vm.meta().deleting()) {
+        effects.add(new UnpinRevisions(site.cluster(), member.name(), vm, fields));
+      }
     }
+    return effects;
+  }
 
-    /** A copy is created with its pins. An original gets one when it is updated from its copy. */
-    private static boolean isOurs(VirtualMachineFact vm, RevisionPin pin) {
-        Map<String, String> annotations = vm.meta().annotations();
-        return annotations.containsKey(ApiGroups.COPY_OF)
-                || List.of(annotations.getOrDefault(ApiGroups.PINNED_REVISIONS, "").split(","))
-                        .contains(pin.revision());
-    }
+  /** A copy is created with its pins. An original gets one when it is updated from its copy. */
+  private static boolean isOurs(VirtualMachineFact vm, RevisionPin pin) {
+    Map<String, String> annotations = vm.meta().annotations();
+    return annotations.containsKey(ApiGroups.COPY_OF)
+        || List.of(annotations.getOrDefault(ApiGroups.PINNED_REVISIONS, "").split(","))
+            .contains(pin.revision());
+  }
 
-    /** A pin that both sites have is the user's, or that of a KubeVirt version that needs it. */
-    private static boolean isUnpinnedElsewhere(
-            GroupObservation observed, Site site, String vm, String field) {
-        return observed.sites().stream()
-                .filter(other -> !other.cluster().equals(site.cluster()))
-                .flatMap(other -> other.member(vm).stream())
-                .flatMap(member -> member.vm().stream())
-                .anyMatch(
-                        twin ->
-                                twin.revisionPins().stream()
-                                        .noneMatch(pin -> pin.field().equals(field)));
-    }
+  /** A pin that both sites have is the user's, or that of a KubeVirt version that needs it. */
+  private static boolean isUnpinnedElsewhere(
+      GroupObservation observed, Site site, String vm, String field) {
+    return observed.sites().stream()
+        .filter(other -> !other.cluster().equals(site.cluster()))
+        .flatMap(other -> other.member(vm).stream())
+        .flatMap(member -> member.vm().stream())
+        .anyMatch(twin -> twin.revisionPins().stream().noneMatch(pin -> pin.field().equals(field)));
+  }
 
-    private RevisionPins() {}
+  private RevisionPins() {}
 }

@@ -21,75 +21,72 @@ import java.util.Set;
 /** Reduces the observation of a group to what FailoverPolicy waits for at each site. */
 public record Sides(GroupObservation observed) {
 
-    /** The state of a site in the form that decisions about a Failover use. */
-    public Side of(Site site) {
-        WaitingVms waiting = PowerPolicy.waiting(observed, site);
-        MisplacedMembers misplaced = new MisplacedMembers(observed);
-        Map<String, Duration> timeouts = startTimeouts();
-        // A failover does not wait for a VM added after its ownership transfer; that VM needs a new
-        // Failover.
-        Set<String> left =
-                observed.ownership()
-                        .map(o -> o.ownership().notRecoveredAt(site.cluster()))
-                        .orElse(Set.of());
-        List<String> unproven =
-                observed.ownership().flatMap(o -> o.ownership().lock()).stream()
-                        .flatMap(_ -> misplaced.unverifiedAt(site.cluster()).stream())
-                        .filter(vm -> !left.contains(vm))
-                        .sorted()
-                        .toList();
-        IdleVms resting = new IdleVms(observed);
-        return new Side(
-                site.known(),
-                site.members().stream()
-                        .filter(m -> !left.contains(m.name()) && !unproven.contains(m.name()))
-                        .map(
-                                m ->
-                                        new Vm(
-                                                m.name(),
-                                                m.vm().isPresent(),
-                                                misplaced.includes(site, m)
-                                                        ? Power.DOWN
-                                                        : m.effectivePower(site),
-                                                m.claim(),
-                                                site.fencedBy(m.name()),
-                                                waiting.shown(m.name()),
-                                                Optional.ofNullable(timeouts.get(m.name())),
-                                                new Remains(m.hosts(), m.halted(), m.problem()),
-                                                resting.isIntentionallyStopped(site, m),
-                                                m.disks().stream()
-                                                        .filter(d -> d.pvc().isEmpty())
-                                                        .map(d -> d.claim())
-                                                        .toList()))
-                        .toList(),
-                desiredPower(site),
-                false,
-                unproven,
-                site.closedNodes(),
-                missingPolicies(site.cluster()));
-    }
+  /** The state of a site in the form that decisions about a Failover use. */
+  public Side of(Site site) {
+    WaitingVms waiting = PowerPolicy.waiting(observed, site);
+    MisplacedMembers misplaced = new MisplacedMembers(observed);
+    Map<String, Duration> timeouts = startTimeouts();
+    // A failover does not wait for a VM added after its ownership transfer; that VM needs a new
+    // Failover.
+    Set<String> left =
+        observed
+            .ownership()
+            .map(o -> o.ownership().notRecoveredAt(site.cluster()))
+            .orElse(Set.of());
+    List<String> unproven =
+        observed.ownership().flatMap(o -> o.ownership().lock()).stream()
+            .flatMap(_ -> misplaced.unverifiedAt(site.cluster()).stream())
+            .filter(vm -> !left.contains(vm))
+            .sorted()
+            .toList();
+    IdleVms resting = new IdleVms(observed);
+    return new Side(
+        site.known(),
+        site.members().stream()
+            .filter(m -> !left.contains(m.name()) && !unproven.contains(m.name()))
+            .map(
+                m ->
+                    new Vm(
+                        m.name(),
+                        m.vm().isPresent(),
+                        misplaced.includes(site, m) ? Power.DOWN : m.effectivePower(site),
+                        m.claim(),
+                        site.fencedBy(m.name()),
+                        waiting.shown(m.name()),
+                        Optional.ofNullable(timeouts.get(m.name())),
+                        new Remains(m.hosts(), m.halted(), m.problem()),
+                        resting.isIntentionallyStopped(site, m),
+                        m.disks().stream()
+                            .filter(d -> d.pvc().isEmpty())
+                            .map(d -> d.claim())
+                            .toList()))
+            .toList(),
+        desiredPower(site),
+        false,
+        unproven,
+        site.closedNodes(),
+        missingPolicies(site.cluster()));
+  }
 
-    /** The network policies that the group has at the other site, and lacks at this one. */
-    public List<String> missingPolicies(ClusterId site) {
-        return new IncludedResources(observed, observed.otherThan(site)).missingPolicies();
-    }
+  /** The network policies that the group has at the other site, and lacks at this one. */
+  public List<String> missingPolicies(ClusterId site) {
+    return new IncludedResources(observed, observed.otherThan(site)).missingPolicies();
+  }
 
-    private DesiredPower desiredPower(Site site) {
-        return observed.specAt(site)
-                        .filter(spec -> "stopped".equals(spec.desiredState()))
-                        .isPresent()
-                ? DesiredPower.STOPPED
-                : DesiredPower.RUNNING;
-    }
+  private DesiredPower desiredPower(Site site) {
+    return observed.specAt(site).filter(spec -> "stopped".equals(spec.desiredState())).isPresent()
+        ? DesiredPower.STOPPED
+        : DesiredPower.RUNNING;
+  }
 
-    /** Start timeouts of the VMs that have their own. */
-    private Map<String, Duration> startTimeouts() {
-        Map<String, Duration> timeouts = new HashMap<>();
-        for (ProtectionGroupSpec.Member member : observed.desiredMembers()) {
-            if (member.startTimeoutSeconds() != null) {
-                timeouts.put(member.name(), Duration.ofSeconds(member.startTimeoutSeconds()));
-            }
-        }
-        return timeouts;
+  /** Start timeouts of the VMs that have their own. */
+  private Map<String, Duration> startTimeouts() {
+    Map<String, Duration> timeouts = new HashMap<>();
+    for (ProtectionGroupSpec.Member member : observed.desiredMembers()) {
+      if (member.startTimeoutSeconds() != null) {
+        timeouts.put(member.name(), Duration.ofSeconds(member.startTimeoutSeconds()));
+      }
     }
+    return timeouts;
+  }
 }

@@ -34,285 +34,272 @@ import java.util.function.Predicate;
  */
 final class SiteActions {
 
-    /** The desired state of the group's VMs on one site. */
-    enum PowerAction {
-        RUN,
-        STOP,
-        /** Fence and stop the VMs, because the other site is active. */
-        HOLD,
-        /**
-         * Fence the VMs and renew their tokens without changing their power state, at the start of
-         * a failover.
-         */
-        CLOSE,
-        /** Do the same as for {@code CLOSE}, and stop the VMs. */
-        YIELD,
-        LEAVE
-    }
-
-    private final GroupObservation observed;
-    private final MisplacedMembers misplaced;
-    private final IdleVms idle;
-
-    SiteActions(GroupObservation observed) {
-        this.observed = observed;
-        this.misplaced = new MisplacedMembers(observed);
-        this.idle = new IdleVms(observed);
-    }
-
-    List<GroupEffect> of(Site site, PowerAction desired, Ownership ownership) {
-        FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
-        List<GroupEffect> power =
-                switch (desired) {
-                    case RUN -> run(withoutUnverified(site, ownership), claim);
-                    case STOP ->
-                            stop(
-                                    withoutUnverified(site, ownership),
-                                    claim,
-                                    ownership.owner() instanceof Owner.Moving);
-                    case HOLD -> hold(site, claim);
-                    case CLOSE -> close(site, claim);
-                    case YIELD -> stop(site, claim, true);
-                    case LEAVE -> List.of();
-                };
-        // A second write to a VM would conflict with the one that starts or stops it.
-        return power.isEmpty() && desired != PowerAction.LEAVE && ownership.lock().isEmpty()
-                ? RevisionPins.toRemove(observed, site, ours(site))
-                : power;
-    }
-
+  /** The desired state of the group's VMs on one site. */
+  enum PowerAction {
+    RUN,
+    STOP,
+    /** Fence and stop the VMs, because the other site is active. */
+    HOLD,
     /**
-     * An added VM that last ran at the unreachable site keeps its fence here and gets no new token.
-     * Otherwise, it would be stopped when that site returns.
+     * Fence the VMs and renew their tokens without changing their power state, at the start of a
+     * failover.
      */
-    private Site withoutUnverified(Site site, Ownership ownership) {
-        Set<String> unverified =
-                ownership.lock().isEmpty() ? misplaced.unverifiedAt(site.cluster()) : Set.of();
-        return unverified.isEmpty() ? site : site.with(m -> !unverified.contains(m.name()));
-    }
+    CLOSE,
+    /** Do the same as for {@code CLOSE}, and stop the VMs. */
+    YIELD,
+    LEAVE
+  }
 
-    /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
-    private List<GroupEffect> run(Site site, FencingToken claim) {
-        Set<String> listed = names(site, m -> site.fencedBy(m.name()).isPresent());
-        if (!listed.isEmpty()) {
-            FenceFact fence = site.fence().orElseThrow();
-            return List.of(new Unfence(site.cluster(), fence, listed));
-        }
-        List<GroupEffect> effects = new ArrayList<>();
-        WaitingVms waiting = waiting(site, PowerAction.RUN);
-        for (Member member : ours(site)) {
-            VirtualMachineFact vm = member.vm().orElseThrow();
-            if (misplaced.isUpElsewhere(site, member, claim)) {
-                continue;
-            }
-            if (idle.includes(site, member)) {
-                idle.toRecordHere(site, member)
-                        .ifPresent(power -> effects.add(patch(site, member, claim, power)));
-            } else if (PowerSwitch.isOff(member) && !vm.meta().deleting() && !waiting.has(member)) {
-                effects.add(
-                        new PatchVm(
-                                site.cluster(),
-                                member.name(),
-                                vm,
-                                claim,
-                                Power.START,
-                                observed.taints().toTolerateAt(site.cluster()),
-                                idle.switchedBack(member),
-                                PowerSwitch.toStart(vm, site)));
-            } else if (PowerSwitch.isStarted(member)
-                    || (!PowerSwitch.isOff(member)
-                            && !PowerSwitch.awaitsStart(member)
-                            && idle.toRecordHere(site, member).isPresent())) {
-                effects.add(patch(site, member, claim, Power.AS_BEFORE));
-            } else if (!isUnder(member, claim)) {
-                // Also needed after a rollback: the new token makes a delayed stop from an older
-                // epoch fail.
-                effects.add(patch(site, member, claim, idle.toRenew(site, member)));
-            }
-        }
-        return effects;
-    }
+  private final GroupObservation observed;
+  private final MisplacedMembers misplaced;
+  private final IdleVms idle;
 
-    private List<GroupEffect> stop(Site site, FencingToken claim, boolean closed) {
-        WaitingVms waiting = waiting(site, PowerAction.STOP);
-        if (!closed) {
-            return halt(site.with(m -> !idle.isLeftAlone(m)), claim, waiting).stream()
-                    .map(idle::noting)
-                    .toList();
-        }
-        List<GroupEffect> stops =
-                halt(site, claim, waiting).stream()
-                        .filter(effect -> effect instanceof PatchVm p && p.halts())
-                        .map(stop -> quiesced(site, (PatchVm) stop))
-                        .toList();
-        Set<String> stopped = stops.stream().map(e -> ((PatchVm) e).name()).collect(toSet());
-        List<GroupEffect> effects = new ArrayList<>(close(site, claim));
-        effects.removeIf(e -> e instanceof PatchVm p && stopped.contains(p.name()));
-        effects.addAll(stops);
-        return effects;
-    }
+  SiteActions(GroupObservation observed) {
+    this.observed = observed;
+    this.misplaced = new MisplacedMembers(observed);
+    this.idle = new IdleVms(observed);
+  }
 
-    /**
-     * Quiesces the guest if the group's spec demands it. In an emergency a VM is stopped without
-     * waiting for its guest agent.
-     */
-    private GroupEffect quiesced(Site site, PatchVm stop) {
-        if (observed.definition().filter(d -> d.spec().quiesces()).isEmpty()
-                || observed.operation().filter(Operation::emergency).isPresent()) {
-            return stop;
-        }
-        return site.member(stop.name())
-                .flatMap(Member::instance)
-                .filter(VirtualMachineInstanceFact::isRunning)
-                .map(
-                        guest ->
-                                stop.by(
-                                        guest.agentAnswers()
-                                                ? Means.QUIESCE
-                                                : Means.SHUTDOWN_WITHOUT_AGENT))
-                .orElse(stop);
-    }
-
-    private List<GroupEffect> hold(Site site, FencingToken claim) {
-        List<GroupEffect> effects = new ArrayList<>();
-        Set<String> unlisted =
-                names(
-                        site,
-                        m ->
-                                site.fencedBy(m.name())
-                                        .filter(fence -> !missedFencing(fence, claim))
-                                        .isEmpty());
-        if (!unlisted.isEmpty()) {
-            effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
-        }
-        effects.addAll(halt(site, claim, WaitingVms.NONE));
-        for (Member member : ours(site)) {
-            VirtualMachineFact vm = member.vm().orElseThrow();
-            idle.toRecordElsewhere(site, member)
-                    .filter(_ -> vm.halted() && marked(member, claim))
-                    .map(power -> patch(site, member, claim, power))
-                    .ifPresent(effects::add);
-        }
-        return effects;
-    }
-
-    /**
-     * Fences the source and renews each VM's token, so that writes decided in an older epoch fail.
-     */
-    private List<GroupEffect> close(Site site, FencingToken claim) {
-        List<GroupEffect> effects = new ArrayList<>();
-        Set<String> unlisted =
-                names(site, m -> !site.fencedBy(m.name()).filter(claim::equals).isPresent());
-        if (!unlisted.isEmpty()) {
-            effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
-        }
-        for (Member member : ours(site)) {
-            if (!isUnder(member, claim)) {
-                effects.add(patch(site, member, claim, Power.AS_IT_IS));
-            }
-        }
-        return effects;
-    }
-
-    private List<GroupEffect> halt(Site site, FencingToken claim, WaitingVms waiting) {
-        List<GroupEffect> effects = new ArrayList<>();
-        for (Member member : ours(site)) {
-            VirtualMachineFact vm = member.vm().orElseThrow();
-            if ((!vm.halted() || vm.hasPendingStart()) && !waiting.has(member)) {
-                effects.add(patch(site, member, claim, idle.toStop(member)));
-            } else if (!marked(member, claim)
-                    || member.claim().filter(c -> missedFencing(c, claim)).isPresent()) {
-                effects.add(patch(site, member, claim, idle.toRenew(site, member)));
-            }
-        }
-        return effects;
-    }
-
-    /**
-     * Whether a token predates the last fencing step because the site was unreachable then. It must
-     * be renewed: otherwise a delayed write from when the site was active would still succeed, and
-     * unfence or start the VM. Fencing and ownership transfer each add one epoch. Renewal can wait
-     * while a failover is in progress.
-     */
-    private boolean missedFencing(FencingToken mark, FencingToken now) {
-        boolean rests =
-                observed.ownership()
-                        .filter(o -> o.ownership().owner() instanceof Owner.At)
-                        .isPresent();
-        return rests && mark.epoch() + 1 < now.epoch();
-    }
-
-    /** The VMs that are waiting because of the boot order, or for their old guests to stop. */
-    WaitingVms waiting(Site site, PowerAction desired) {
-        WaitingVms inOrder = waitingInOrder(site, desired);
-        return desired == PowerAction.RUN
-                ? inOrder.andFor(
-                        RemoteWriters.seenFrom(
-                                site.cluster(), observed.replication(), observed.now()),
-                        site)
-                : inOrder;
-    }
-
-    /**
-     * In an emergency and at the standby site, all VMs stop at once, because safety takes
-     * precedence.
-     */
-    private WaitingVms waitingInOrder(Site site, PowerAction desired) {
-        BootOrder bootOrder = observed.bootOrder();
-        if (bootOrder.isFlat()) {
-            return WaitingVms.NONE;
-        }
-        boolean atOnce = observed.operation().filter(Operation::emergency).isPresent();
-        return switch (desired) {
-            case RUN -> WaitingVms.toStart(bootOrder, site, staysOff(site));
-            case STOP -> atOnce ? WaitingVms.NONE : WaitingVms.toStop(bootOrder, site);
-            case HOLD, CLOSE, YIELD, LEAVE -> WaitingVms.NONE;
+  List<GroupEffect> of(Site site, PowerAction desired, Ownership ownership) {
+    FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
+    List<GroupEffect> power =
+        switch (desired) {
+          case RUN -> run(withoutUnverified(site, ownership), claim);
+          case STOP ->
+              stop(
+                  withoutUnverified(site, ownership),
+                  claim,
+                  ownership.owner() instanceof Owner.Moving);
+          case HOLD -> hold(site, claim);
+          case CLOSE -> close(site, claim);
+          case YIELD -> stop(site, claim, true);
+          case LEAVE -> List.of();
         };
-    }
+    // A second write to a VM would conflict with the one that starts or stops it.
+    return power.isEmpty() && desired != PowerAction.LEAVE && ownership.lock().isEmpty()
+        ? RevisionPins.toRemove(observed, site, ours(site))
+        : power;
+  }
 
-    private Set<String> staysOff(Site site) {
-        Set<String> off = new TreeSet<>(observed.notRecoveredAt(site.cluster()));
-        // VMs that are missing here cannot be synced from an unreachable site, so no VM waits for
-        // them.
-        if (observed.sites().stream().anyMatch(other -> !other.known())) {
-            site.members().stream()
-                    .filter(member -> member.vm().isEmpty())
-                    .forEach(member -> off.add(member.name()));
-        }
-        site.members().stream()
-                .filter(member -> idle.includes(site, member))
-                .forEach(member -> off.add(member.name()));
-        return off;
-    }
+  /**
+   * An added VM that last ran at the unreachable site keeps its fence here and gets no new token.
+   * Otherwise, it would be stopped when that site returns.
+   */
+  private Site withoutUnverified(Site site, Ownership ownership) {
+    Set<String> unverified =
+        ownership.lock().isEmpty() ? misplaced.unverifiedAt(site.cluster()) : Set.of();
+    return unverified.isEmpty() ? site : site.with(m -> !unverified.contains(m.name()));
+  }
 
-    private static PatchVm patch(Site site, Member member, FencingToken claim, Power power) {
-        VirtualMachineFact vm = member.vm().orElseThrow();
-        return new PatchVm(site.cluster(), member.name(), vm, claim, power);
+  /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
+  private List<GroupEffect> run(Site site, FencingToken claim) {
+    Set<String> listed = names(site, m -> site.fencedBy(m.name()).isPresent());
+    if (!listed.isEmpty()) {
+      FenceFact fence = site.fence().orElseThrow();
+      return List.of(new Unfence(site.cluster(), fence, listed));
     }
+    List<GroupEffect> effects = new ArrayList<>();
+    WaitingVms waiting = waiting(site, PowerAction.RUN);
+    for (Member member : ours(site)) {
+      VirtualMachineFact vm = member.vm().orElseThrow();
+      if (misplaced.isUpElsewhere(site, member, claim)) {
+        continue;
+      }
+      if (idle.includes(site, member)) {
+        idle.toRecordHere(site, member)
+            .ifPresent(power -> effects.add(patch(site, member, claim, power)));
+      } else if (PowerSwitch.isOff(member) && !vm.meta().deleting() && !waiting.has(member)) {
+        effects.add(
+            new PatchVm(
+                site.cluster(),
+                member.name(),
+                vm,
+                claim,
+                Power.START,
+                observed.taints().toTolerateAt(site.cluster()),
+                idle.switchedBack(member),
+                PowerSwitch.toStart(vm, site)));
+      } else if (PowerSwitch.isStarted(member)
+          || (!PowerSwitch.isOff(member)
+              && !PowerSwitch.awaitsStart(member)
+              && idle.toRecordHere(site, member).isPresent())) {
+        effects.add(patch(site, member, claim, Power.AS_BEFORE));
+      } else if (!isUnder(member, claim)) {
+        // Also needed after a rollback: the new token makes a delayed stop from an older
+        // epoch fail.
+        effects.add(patch(site, member, claim, idle.toRenew(site, member)));
+      }
+    }
+    return effects;
+  }
 
-    private static boolean isUnder(Member member, FencingToken claim) {
-        return member.claim().filter(claim::equals).isPresent();
+  private List<GroupEffect> stop(Site site, FencingToken claim, boolean closed) {
+    WaitingVms waiting = waiting(site, PowerAction.STOP);
+    if (!closed) {
+      return halt(site.with(m -> !idle.isLeftAlone(m)), claim, waiting).stream()
+          .map(idle::noting)
+          .toList();
     }
+    List<GroupEffect> stops =
+        halt(site, claim, waiting).stream()
+            .filter(effect -> effect instanceof PatchVm p && p.halts())
+            .map(stop -> quiesced(site, (PatchVm) stop))
+            .toList();
+    Set<String> stopped = stops.stream().map(e -> ((PatchVm) e).name()).collect(toSet());
+    List<GroupEffect> effects = new ArrayList<>(close(site, claim));
+    effects.removeIf(e -> e instanceof PatchVm p && stopped.contains(p.name()));
+    effects.addAll(stops);
+    return effects;
+  }
 
-    private static boolean marked(Member member, FencingToken claim) {
-        return member.claim().filter(claim::sameGroup).isPresent();
+  /**
+   * Quiesces the guest if the group's spec demands it. In an emergency a VM is stopped without
+   * waiting for its guest agent.
+   */
+  private GroupEffect quiesced(Site site, PatchVm stop) {
+    if (observed.definition().filter(d -> d.spec().quiesces()).isEmpty()
+        || observed.operation().filter(Operation::emergency).isPresent()) {
+      return stop;
     }
+    return site.member(stop.name())
+        .flatMap(Member::instance)
+        .filter(VirtualMachineInstanceFact::isRunning)
+        .map(guest -> stop.by(guest.agentAnswers() ? Means.QUIESCE : Means.SHUTDOWN_WITHOUT_AGENT))
+        .orElse(stop);
+  }
 
-    /** Members that exist at this site and do not belong to another group. */
-    private List<Member> ours(Site site) {
-        return site.members().stream()
-                .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty())
-                .filter(m -> !misplaced.includes(site, m))
-                .toList();
+  private List<GroupEffect> hold(Site site, FencingToken claim) {
+    List<GroupEffect> effects = new ArrayList<>();
+    Set<String> unlisted =
+        names(
+            site,
+            m -> site.fencedBy(m.name()).filter(fence -> !missedFencing(fence, claim)).isEmpty());
+    if (!unlisted.isEmpty()) {
+      effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
     }
+    effects.addAll(halt(site, claim, WaitingVms.NONE));
+    for (Member member : ours(site)) {
+      VirtualMachineFact vm = member.vm().orElseThrow();
+      idle.toRecordElsewhere(site, member)
+          .filter(_ -> vm.halted() && marked(member, claim))
+          .map(power -> patch(site, member, claim, power))
+          .ifPresent(effects::add);
+    }
+    return effects;
+  }
 
-    private Set<String> names(Site site, Predicate<Member> which) {
-        Set<String> names = new TreeSet<>();
-        site.members().stream()
-                .filter(m -> m.takenBy().isEmpty())
-                .filter(which)
-                .filter(m -> !misplaced.includes(site, m))
-                .forEach(m -> names.add(m.name()));
-        return names;
+  /**
+   * Fences the source and renews each VM's token, so that writes decided in an older epoch fail.
+   */
+  private List<GroupEffect> close(Site site, FencingToken claim) {
+    List<GroupEffect> effects = new ArrayList<>();
+    Set<String> unlisted =
+        names(site, m -> !site.fencedBy(m.name()).filter(claim::equals).isPresent());
+    if (!unlisted.isEmpty()) {
+      effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
     }
+    for (Member member : ours(site)) {
+      if (!isUnder(member, claim)) {
+        effects.add(patch(site, member, claim, Power.AS_IT_IS));
+      }
+    }
+    return effects;
+  }
+
+  private List<GroupEffect> halt(Site site, FencingToken claim, WaitingVms waiting) {
+    List<GroupEffect> effects = new ArrayList<>();
+    for (Member member : ours(site)) {
+      VirtualMachineFact vm = member.vm().orElseThrow();
+      if ((!vm.halted() || vm.hasPendingStart()) && !waiting.has(member)) {
+        effects.add(patch(site, member, claim, idle.toStop(member)));
+      } else if (!marked(member, claim)
+          || member.claim().filter(c -> missedFencing(c, claim)).isPresent()) {
+        effects.add(patch(site, member, claim, idle.toRenew(site, member)));
+      }
+    }
+    return effects;
+  }
+
+  /**
+   * Whether a token predates the last fencing step because the site was unreachable then. It must
+   * be renewed: otherwise a delayed write from when the site was active would still succeed, and
+   * unfence or start the VM. Fencing and ownership transfer each add one epoch. Renewal can wait
+   * while a failover is in progress.
+   */
+  private boolean missedFencing(FencingToken mark, FencingToken now) {
+    boolean rests =
+        observed.ownership().filter(o -> o.ownership().owner() instanceof Owner.At).isPresent();
+    return rests && mark.epoch() + 1 < now.epoch();
+  }
+
+  /** The VMs that are waiting because of the boot order, or for their old guests to stop. */
+  WaitingVms waiting(Site site, PowerAction desired) {
+    WaitingVms inOrder = waitingInOrder(site, desired);
+    return desired == PowerAction.RUN
+        ? inOrder.andFor(
+            RemoteWriters.seenFrom(site.cluster(), observed.replication(), observed.now()), site)
+        : inOrder;
+  }
+
+  /**
+   * In an emergency and at the standby site, all VMs stop at once, because safety takes precedence.
+   */
+  private WaitingVms waitingInOrder(Site site, PowerAction desired) {
+    BootOrder bootOrder = observed.bootOrder();
+    if (bootOrder.isFlat()) {
+      return WaitingVms.NONE;
+    }
+    boolean atOnce = observed.operation().filter(Operation::emergency).isPresent();
+    return switch (desired) {
+      case RUN -> WaitingVms.toStart(bootOrder, site, staysOff(site));
+      case STOP -> atOnce ? WaitingVms.NONE : WaitingVms.toStop(bootOrder, site);
+      case HOLD, CLOSE, YIELD, LEAVE -> WaitingVms.NONE;
+    };
+  }
+
+  private Set<String> staysOff(Site site) {
+    Set<String> off = new TreeSet<>(observed.notRecoveredAt(site.cluster()));
+    // VMs that are missing here cannot be synced from an unreachable site, so no VM waits for
+    // them.
+    if (observed.sites().stream().anyMatch(other -> !other.known())) {
+      site.members().stream()
+          .filter(member -> member.vm().isEmpty())
+          .forEach(member -> off.add(member.name()));
+    }
+    site.members().stream()
+        .filter(member -> idle.includes(site, member))
+        .forEach(member -> off.add(member.name()));
+    return off;
+  }
+
+  private static PatchVm patch(Site site, Member member, FencingToken claim, Power power) {
+    VirtualMachineFact vm = member.vm().orElseThrow();
+    return new PatchVm(site.cluster(), member.name(), vm, claim, power);
+  }
+
+  private static boolean isUnder(Member member, FencingToken claim) {
+    return member.claim().filter(claim::equals).isPresent();
+  }
+
+  private static boolean marked(Member member, FencingToken claim) {
+    return member.claim().filter(claim::sameGroup).isPresent();
+  }
+
+  /** Members that exist at this site and do not belong to another group. */
+  private List<Member> ours(Site site) {
+    return site.members().stream()
+        .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty())
+        .filter(m -> !misplaced.includes(site, m))
+        .toList();
+  }
+
+  private Set<String> names(Site site, Predicate<Member> which) {
+    Set<String> names = new TreeSet<>();
+    site.members().stream()
+        .filter(m -> m.takenBy().isEmpty())
+        .filter(which)
+        .filter(m -> !misplaced.includes(site, m))
+        .forEach(m -> names.add(m.name()));
+    return names;
+  }
 }

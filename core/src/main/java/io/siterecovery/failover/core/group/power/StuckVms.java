@@ -24,100 +24,88 @@ import java.util.stream.Stream;
  */
 public final class StuckVms {
 
-    /** Kubernetes detaches a volume within this time after its VM has moved to another host. */
-    private static final Duration DETACHES = Duration.ofSeconds(30);
+  /** Kubernetes detaches a volume within this time after its VM has moved to another host. */
+  private static final Duration DETACHES = Duration.ofSeconds(30);
 
-    public static StopObstacles of(GroupObservation observed, ClusterId target) {
-        Map<String, Set<String>> hosts = new TreeMap<>();
-        List<String> attachments =
-                observed.sites().stream()
-                        .filter(site -> !site.cluster().equals(target) && site.known())
-                        .flatMap(site -> of(observed, site, target, hosts))
-                        .toList();
-        List<String> locked =
-                observed.sites().stream()
-                        .filter(site -> !site.cluster().equals(target) && site.known())
-                        .flatMap(site -> site.members().stream())
-                        .flatMap(
-                                member ->
-                                        member.vm().map(VirtualMachineFact::lockedBy).stream()
-                                                .map(by -> by + " of VM " + member.name()))
-                        .toList();
-        return new StopObstacles(
-                hosts,
-                attachments,
-                locked,
-                new DrbdRepairs(observed)
-                        .leftoverPrimaries().stream()
-                                .filter(command -> !command.agentCanRun() || command.hasFailed())
-                                .toList(),
-                !hosts.isEmpty()
-                        && LostHosts.areConfirmedLost(
-                                observed.replication(), hosts.keySet(), observed.now()));
+  public static StopObstacles of(GroupObservation observed, ClusterId target) {
+    Map<String, Set<String>> hosts = new TreeMap<>();
+    List<String> attachments =
+        observed.sites().stream()
+            .filter(site -> !site.cluster().equals(target) && site.known())
+            .flatMap(site -> of(observed, site, target, hosts))
+            .toList();
+    List<String> locked =
+        observed.sites().stream()
+            .filter(site -> !site.cluster().equals(target) && site.known())
+            .flatMap(site -> site.members().stream())
+            .flatMap(
+                member ->
+                    member.vm().map(VirtualMachineFact::lockedBy).stream()
+                        .map(by -> by + " of VM " + member.name()))
+            .toList();
+    return new StopObstacles(
+        hosts,
+        attachments,
+        locked,
+        new DrbdRepairs(observed)
+            .leftoverPrimaries().stream()
+                .filter(command -> !command.agentCanRun() || command.hasFailed())
+                .toList(),
+        !hosts.isEmpty()
+            && LostHosts.areConfirmedLost(observed.replication(), hosts.keySet(), observed.now()));
+  }
+
+  /**
+   * @param hosts this map receives the lost hosts of the site, with the VMs on them
+   * @return VolumeAttachments that will not go away
+   */
+  private static Stream<String> of(
+      GroupObservation observed, Site site, ClusterId target, Map<String, Set<String>> hosts) {
+    Set<String> lost = LostHosts.of(observed.replication(), site.cluster(), target, observed.now());
+    for (Member member : site.members()) {
+      member.hosts().stream()
+          .filter(lost::contains)
+          .forEach(host -> hosts.computeIfAbsent(host, _ -> new TreeSet<>()).add(member.name()));
     }
+    return site.members().stream()
+        .flatMap(
+            member ->
+                member.disks().stream().flatMap(disk -> left(member, disk, lost, observed.now())));
+  }
 
-    /**
-     * @param hosts this map receives the lost hosts of the site, with the VMs on them
-     * @return VolumeAttachments that will not go away
-     */
-    private static Stream<String> of(
-            GroupObservation observed,
-            Site site,
-            ClusterId target,
-            Map<String, Set<String>> hosts) {
-        Set<String> lost =
-                LostHosts.of(observed.replication(), site.cluster(), target, observed.now());
-        for (Member member : site.members()) {
-            member.hosts().stream()
-                    .filter(lost::contains)
-                    .forEach(
-                            host ->
-                                    hosts.computeIfAbsent(host, _ -> new TreeSet<>())
-                                            .add(member.name()));
-        }
-        return site.members().stream()
-                .flatMap(
-                        member ->
-                                member.disks().stream()
-                                        .flatMap(disk -> left(member, disk, lost, observed.now())));
-    }
+  private static Stream<String> left(Member member, Disk disk, Set<String> lost, Instant now) {
+    Set<String> used = member.guestHosts();
+    return disk.attachments().entrySet().stream()
+        .filter(a -> !used.contains(a.getValue().node()))
+        .filter(a -> !lost.contains(a.getValue().node()) && stays(member, a.getValue(), now))
+        .map(
+            a ->
+                "VolumeAttachment %s: disk %s of VM %s on host %s%s"
+                    .formatted(
+                        a.getKey(),
+                        disk.claim(),
+                        member.name(),
+                        a.getValue().node(),
+                        a.getValue().meta().deleting()
+                            ? ", being deleted since " + a.getValue().meta().deletedAt()
+                            : ""));
+  }
 
-    private static Stream<String> left(Member member, Disk disk, Set<String> lost, Instant now) {
-        Set<String> used = member.guestHosts();
-        return disk.attachments().entrySet().stream()
-                .filter(a -> !used.contains(a.getValue().node()))
-                .filter(
-                        a ->
-                                !lost.contains(a.getValue().node())
-                                        && stays(member, a.getValue(), now))
-                .map(
-                        a ->
-                                "VolumeAttachment %s: disk %s of VM %s on host %s%s"
-                                        .formatted(
-                                                a.getKey(),
-                                                disk.claim(),
-                                                member.name(),
-                                                a.getValue().node(),
-                                                a.getValue().meta().deleting()
-                                                        ? ", being deleted since "
-                                                                + a.getValue().meta().deletedAt()
-                                                        : ""));
-    }
+  /**
+   * Whether a VolumeAttachment will not go away: its deletion does not end, or its VM was started
+   * on another host since.
+   */
+  private static boolean stays(Member member, VolumeAttachmentFact attachment, Instant now) {
+    Instant deleted = attachment.meta().deletedAt();
+    boolean waits = deleted != null && deleted.plus(DETACHES).isBefore(now);
+    return waits
+        || member
+            .instance()
+            .map(guest -> guest.meta().createdAt())
+            .filter(attachment.meta().createdAt()::isBefore)
+            .filter(started -> started.plus(DETACHES).isBefore(now))
+            .isPresent();
+  }
 
-    /**
-     * Whether a VolumeAttachment will not go away: its deletion does not end, or its VM was started
-     * on another host since.
-     */
-    private static boolean stays(Member member, VolumeAttachmentFact attachment, Instant now) {
-        Instant deleted = attachment.meta().deletedAt();
-        boolean waits = deleted != null && deleted.plus(DETACHES).isBefore(now);
-        return waits
-                || member.instance()
-                        .map(guest -> guest.meta().createdAt())
-                        .filter(attachment.meta().createdAt()::isBefore)
-                        .filter(started -> started.plus(DETACHES).isBefore(now))
-                        .isPresent();
-    }
-
-    private StuckVms() {}
+  private StuckVms() {}
 }

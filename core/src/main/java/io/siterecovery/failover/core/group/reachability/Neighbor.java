@@ -18,39 +18,40 @@ import java.util.function.Predicate;
  * @param wantsPolicies whether it is a VM whose own group includes NetworkPolicies
  */
 record Neighbor(String name, JsonNode labels, boolean wantsPolicies, boolean hasSecondaryNetwork) {
-    static List<Neighbor> of(
-            SiteObjects target, Set<String> members, Predicate<String> wantsPolicies) {
-        return target.of(ResourceKind.POD).stream()
-                .filter(pod -> isWorkload(pod) && !members.contains(KeptAddresses.vmOf(pod)))
-                .map(pod -> of(pod, target, wantsPolicies))
-                .toList();
-    }
+  static List<Neighbor> of(
+      SiteObjects target, Set<String> members, Predicate<String> wantsPolicies) {
+    return target.of(ResourceKind.POD).stream()
+        .filter(pod -> isWorkload(pod) && !members.contains(KeptAddresses.vmOf(pod)))
+        .map(pod -> of(pod, target, wantsPolicies))
+        .toList();
+  }
 
-    private static Neighbor of(JsonNode pod, SiteObjects target, Predicate<String> wantsPolicies) {
-        String vm = KeptAddresses.vmOf(pod);
-        return new Neighbor(
-                vm.isEmpty() ? "pod " + ObjectSummary.name(pod) : "VM " + vm,
-                target.of(ResourceKind.VIRTUAL_MACHINE)
-                        .get(vm)
-                        .map(PodSelection::labelsOf)
-                        .orElseGet(() -> pod.at("/metadata/labels")),
-                !vm.isEmpty() && wantsPolicies.test(vm),
-                !ObjectSummary.annotation(pod, NetworkNames.MULTUS).isEmpty());
-    }
+  private static Neighbor of(JsonNode pod, SiteObjects target, Predicate<String> wantsPolicies) {
+    String vm = KeptAddresses.vmOf(pod);
+    return new Neighbor(
+        vm.isEmpty() ? "pod " + ObjectSummary.name(pod) : "VM " + vm,
+        target
+            .of(ResourceKind.VIRTUAL_MACHINE)
+            .get(vm)
+            .map(PodSelection::labelsOf)
+            .orElseGet(() -> pod.at("/metadata/labels")),
+        !vm.isEmpty() && wantsPolicies.test(vm),
+        !ObjectSummary.annotation(pod, NetworkNames.MULTUS).isEmpty());
+  }
 
-    /**
-     * The pods of Jobs stay for days after they have ended. Those that hold a hotplugged or
-     * replicated disk need no network.
-     */
-    private static boolean isWorkload(JsonNode pod) {
-        return ObjectSummary.owner(pod, "Job").isEmpty()
-                && ObjectSummary.owner(pod, "Pod").isEmpty()
-                && !pod.at("/metadata/labels").has("drbd.io/resource");
-    }
+  /**
+   * The pods of Jobs stay for days after they have ended. Those that hold a hotplugged or
+   * replicated disk need no network.
+   */
+  private static boolean isWorkload(JsonNode pod) {
+    return ObjectSummary.owner(pod, "Job").isEmpty()
+        && ObjectSummary.owner(pod, "Pod").isEmpty()
+        && !pod.at("/metadata/labels").has("drbd.io/resource");
+  }
 
-    /** Whether a policy or Service applies to the workload. */
-    boolean isSelectedBy(ResourceKind kind, JsonNode object) {
-        return (hasSecondaryNetwork || !kind.equals(ResourceKind.MULTI_NETWORK_POLICY))
-                && new PodSelection(SiteObjects.NONE, List.of(labels)).applies(kind, object);
-    }
+  /** Whether a policy or Service applies to the workload. */
+  boolean isSelectedBy(ResourceKind kind, JsonNode object) {
+    return (hasSecondaryNetwork || !kind.equals(ResourceKind.MULTI_NETWORK_POLICY))
+        && new PodSelection(SiteObjects.NONE, List.of(labels)).applies(kind, object);
+  }
 }

@@ -26,58 +26,51 @@ import java.util.Set;
  */
 public record UnusedCopies(String namespace, SiteObjects site, Set<String> fenced) {
 
-    /**
-     * @param included what the namespace's groups include, at whichever site they are active
-     */
-    public Map<ObjectRef, JsonNode> besides(Set<ObjectRef> included, Set<ResourceKind> kinds) {
-        Map<ObjectRef, JsonNode> unused = new LinkedHashMap<>();
-        for (ResourceKind kind : ResourceKind.NETWORKING.reversed()) {
-            if (kinds.contains(kind) && !kind.equals(ResourceKind.USER_DEFINED_NETWORK)) {
-                site.of(kind).stream()
-                        .filter(UnusedCopies::isOurs)
-                        .forEach(
-                                copy -> {
-                                    ObjectRef id =
-                                            new ObjectRef(
-                                                    kind, namespace, ObjectSummary.name(copy));
-                                    if (!included.contains(id) && !appliesToVm(kind, copy)) {
-                                        unused.put(id, copy);
-                                    }
-                                });
-            }
-        }
-        return unused;
+  /**
+   * @param included what the namespace's groups include, at whichever site they are active
+   */
+  public Map<ObjectRef, JsonNode> besides(Set<ObjectRef> included, Set<ResourceKind> kinds) {
+    Map<ObjectRef, JsonNode> unused = new LinkedHashMap<>();
+    for (ResourceKind kind : ResourceKind.NETWORKING.reversed()) {
+      if (kinds.contains(kind) && !kind.equals(ResourceKind.USER_DEFINED_NETWORK)) {
+        site.of(kind).stream()
+            .filter(UnusedCopies::isOurs)
+            .forEach(
+                copy -> {
+                  ObjectRef id = new ObjectRef(kind, namespace, ObjectSummary.name(copy));
+                  if (!included.contains(id) && !appliesToVm(kind, copy)) {
+                    unused.put(id, copy);
+                  }
+                });
+      }
     }
+    return unused;
+  }
 
-    /** Whether an object applies to a VM that may run at this site. */
-    public boolean appliesToVm(ResourceKind kind, JsonNode object) {
-        return PodSelection.ofVms(
-                        site,
-                        site.of(ResourceKind.VIRTUAL_MACHINE).objects().keySet().stream()
-                                .filter(vm -> !fenced.contains(vm)))
-                .applies(kind, object);
-    }
+  /** Whether an object applies to a VM that may run at this site. */
+  public boolean appliesToVm(ResourceKind kind, JsonNode object) {
+    return PodSelection.ofVms(
+            site,
+            site.of(ResourceKind.VIRTUAL_MACHINE).objects().keySet().stream()
+                .filter(vm -> !fenced.contains(vm)))
+        .applies(kind, object);
+  }
 
-    /** The Secrets and ConfigMaps of a route or Service that no other one at this site uses. */
-    public Set<RouteNeeds.Need> neededOnlyBy(ObjectRef id, JsonNode object) {
-        Set<RouteNeeds.Need> needs =
-                new LinkedHashSet<>(new RouteNeeds(id.kind(), object).copied());
-        for (ResourceKind kind : ResourceKind.NETWORKING) {
-            site.of(kind).stream()
-                    .filter(
-                            other ->
-                                    !id.equals(
-                                            new ObjectRef(
-                                                    kind, namespace, ObjectSummary.name(other))))
-                    .forEach(other -> needs.removeAll(new RouteNeeds(kind, other).copied()));
-        }
-        return needs;
+  /** The Secrets and ConfigMaps of a route or Service that no other one at this site uses. */
+  public Set<RouteNeeds.Need> neededOnlyBy(ObjectRef id, JsonNode object) {
+    Set<RouteNeeds.Need> needs = new LinkedHashSet<>(new RouteNeeds(id.kind(), object).copied());
+    for (ResourceKind kind : ResourceKind.NETWORKING) {
+      site.of(kind).stream()
+          .filter(other -> !id.equals(new ObjectRef(kind, namespace, ObjectSummary.name(other))))
+          .forEach(other -> needs.removeAll(new RouteNeeds(kind, other).copied()));
     }
+    return needs;
+  }
 
-    /** A copy that is marked as site-specific has a user's content. */
-    public static boolean isOurs(JsonNode object) {
-        return Provenance.of(object, MissingNode.getInstance()).mayDelete()
-                && !object.path("metadata").has("deletionTimestamp")
-                && !ObjectSummary.annotation(object, ApiGroups.SITE_SPECIFIC).equals("true");
-    }
+  /** A copy that is marked as site-specific has a user's content. */
+  public static boolean isOurs(JsonNode object) {
+    return Provenance.of(object, MissingNode.getInstance()).mayDelete()
+        && !object.path("metadata").has("deletionTimestamp")
+        && !ObjectSummary.annotation(object, ApiGroups.SITE_SPECIFIC).equals("true");
+  }
 }

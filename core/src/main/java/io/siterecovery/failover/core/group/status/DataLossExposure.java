@@ -16,30 +16,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataLossExposure {
 
-    /**
-     * @param allResolved whether the DRBD resource of every disk is known
-     * @param before the stored value. Its time is kept if the agents have forgotten theirs
-     */
-    static DataAtRisk of(
-            List<ResourceOutlook> resources, boolean allResolved, @Nullable DataAtRisk before) {
-        List<Lag> lags = resources.stream().flatMap(r -> r.lag().stream()).toList();
-        if (lags.isEmpty()) {
-            return new DataAtRisk(0, null, allResolved ? null : true);
-        }
-        List<Optional<Instant>> times =
-                lags.stream().filter(Lag::interrupted).map(Lag::lastInSync).toList();
-        Optional<Instant> since =
-                times.stream().allMatch(Optional::isPresent)
-                        ? times.stream().flatMap(Optional::stream).min(Instant::compareTo)
-                        : Optional.ofNullable(before).map(DataAtRisk::since);
-        return new DataAtRisk(
-                ReplicationHealth.roundedUp(lags.stream().mapToLong(Lag::measured).sum()),
-                since.filter(_ -> allResolved).orElse(null),
-                true,
-                LastContacts.together(lags.stream().map(Lag::lastContact).toList())
-                        .filter(_ -> allResolved)
-                        .orElse(null));
+  /**
+   * @param allResolved whether the DRBD resource of every disk is known
+   * @param before the stored value. Its time is kept if the agents have forgotten theirs
+   */
+  static DataAtRisk of(
+      List<ResourceOutlook> resources, boolean allResolved, @Nullable DataAtRisk before) {
+    List<Lag> lags = resources.stream().flatMap(r -> r.lag().stream()).toList();
+    if (lags.isEmpty()) {
+      return new DataAtRisk(0, null, allResolved ? null : true);
     }
+    List<Optional<Instant>> times =
+        lags.stream().filter(Lag::interrupted).map(Lag::lastInSync).toList();
+    Optional<Instant> since =
+        times.stream().allMatch(Optional::isPresent)
+            ? times.stream().flatMap(Optional::stream).min(Instant::compareTo)
+            : Optional.ofNullable(before).map(DataAtRisk::since);
+    return new DataAtRisk(
+        ReplicationHealth.roundedUp(lags.stream().mapToLong(Lag::measured).sum()),
+        since.filter(_ -> allResolved).orElse(null),
+        true,
+        LastContacts.together(lags.stream().map(Lag::lastContact).toList())
+            .filter(_ -> allResolved)
+            .orElse(null));
+  }
 
-    private DataLossExposure() {}
+  private DataLossExposure() {}
 }

@@ -24,105 +24,93 @@ import java.util.TreeSet;
  */
 record DoubleRuns(GroupObservation observed) {
 
-    private static final String REASON = "RanAtBothSites";
-    private static final String ADVICE =
-            " ran at both sites at the same time, so the disks may be corrupted. Restart the VMs and check their file systems";
+  private static final String REASON = "RanAtBothSites";
+  private static final String ADVICE =
+      " ran at both sites at the same time, so the disks may be corrupted. Restart the VMs and check their file systems";
 
-    /** The last double run of each VM that has had one. */
-    Map<String, DoubleRun> all() {
-        Map<String, DoubleRun> runs = new StoredIncidents(observed).doubleRuns();
-        runs.replaceAll(
-                (vm, run) ->
-                        new DoubleRun(run.at(), run.restarted() || wasRestarted(vm, run.at())));
-        now().forEach(
-                        vm ->
-                                runs.merge(
-                                        vm,
-                                        new DoubleRun(observed.now(), false),
-                                        (old, fresh) -> old.restarted() ? fresh : old));
-        return runs;
-    }
+  /** The last double run of each VM that has had one. */
+  Map<String, DoubleRun> all() {
+    Map<String, DoubleRun> runs = new StoredIncidents(observed).doubleRuns();
+    runs.replaceAll(
+        (vm, run) -> new DoubleRun(run.at(), run.restarted() || wasRestarted(vm, run.at())));
+    now()
+        .forEach(
+            vm ->
+                runs.merge(
+                    vm,
+                    new DoubleRun(observed.now(), false),
+                    (old, fresh) -> old.restarted() ? fresh : old));
+    return runs;
+  }
 
-    Optional<Condition> report() {
-        List<String> vms =
-                all().entrySet().stream()
-                        .filter(run -> !run.getValue().restarted())
-                        .map(Map.Entry::getKey)
-                        .toList();
-        return vms.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        condition(
-                                EmergencyAftermath.SPLIT_BRAIN,
-                                "True",
-                                REASON,
-                                String.join(", ", vms) + ADVICE));
-    }
+  Optional<Condition> report() {
+    List<String> vms =
+        all().entrySet().stream()
+            .filter(run -> !run.getValue().restarted())
+            .map(Map.Entry::getKey)
+            .toList();
+    return vms.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            condition(
+                EmergencyAftermath.SPLIT_BRAIN, "True", REASON, String.join(", ", vms) + ADVICE));
+  }
 
-    Set<String> now() {
-        Set<String> vms = new TreeSet<>();
-        active().ifPresent(
-                        active ->
-                                observed.sites().stream()
-                                        .filter(site -> !site.cluster().equals(active.cluster()))
-                                        .filter(Site::known)
-                                        .forEach(
-                                                standby ->
-                                                        standby.members().stream()
-                                                                .filter(
-                                                                        vm ->
-                                                                                runsTwice(
-                                                                                        active,
-                                                                                        standby,
-                                                                                        vm))
-                                                                .forEach(
-                                                                        vm -> vms.add(vm.name()))));
-        return vms;
-    }
+  Set<String> now() {
+    Set<String> vms = new TreeSet<>();
+    active()
+        .ifPresent(
+            active ->
+                observed.sites().stream()
+                    .filter(site -> !site.cluster().equals(active.cluster()))
+                    .filter(Site::known)
+                    .forEach(
+                        standby ->
+                            standby.members().stream()
+                                .filter(vm -> runsTwice(active, standby, vm))
+                                .forEach(vm -> vms.add(vm.name()))));
+    return vms;
+  }
 
-    /**
-     * After a power cut, the API server still shows the old instance as running. An instance is
-     * real if DRBD confirms it, or if it is younger than the one at the active site.
-     */
-    private boolean runsTwice(Site active, Site standby, Member there) {
-        if (there.power() != Power.UP || there.takenBy().isPresent()) {
-            return false;
-        }
-        return member(active, there.name())
-                .filter(
-                        here ->
-                                here.power() == Power.UP
-                                        && EmergencyAftermath.canWrite(observed, active, here))
-                .filter(
-                        here ->
-                                EmergencyAftermath.canWrite(observed, standby, there)
-                                        || startOf(there).isAfter(startOf(here)))
-                .isPresent();
+  /**
+   * After a power cut, the API server still shows the old instance as running. An instance is real
+   * if DRBD confirms it, or if it is younger than the one at the active site.
+   */
+  private boolean runsTwice(Site active, Site standby, Member there) {
+    if (there.power() != Power.UP || there.takenBy().isPresent()) {
+      return false;
     }
+    return member(active, there.name())
+        .filter(
+            here -> here.power() == Power.UP && EmergencyAftermath.canWrite(observed, active, here))
+        .filter(
+            here ->
+                EmergencyAftermath.canWrite(observed, standby, there)
+                    || startOf(there).isAfter(startOf(here)))
+        .isPresent();
+  }
 
-    private boolean wasRestarted(String vm, Instant since) {
-        return active().filter(
-                        site ->
-                                member(site, vm)
-                                        .filter(
-                                                here ->
-                                                        here.instance().isPresent()
-                                                                && !startOf(here).isAfter(since))
-                                        .isEmpty())
-                .isPresent();
-    }
+  private boolean wasRestarted(String vm, Instant since) {
+    return active()
+        .filter(
+            site ->
+                member(site, vm)
+                    .filter(here -> here.instance().isPresent() && !startOf(here).isAfter(since))
+                    .isEmpty())
+        .isPresent();
+  }
 
-    private Optional<Site> active() {
-        return observed.frozenBy().isPresent()
-                ? Optional.empty()
-                : observed.activeSite().flatMap(observed::site).filter(Site::known);
-    }
+  private Optional<Site> active() {
+    return observed.frozenBy().isPresent()
+        ? Optional.empty()
+        : observed.activeSite().flatMap(observed::site).filter(Site::known);
+  }
 
-    private static Optional<Member> member(Site site, String vm) {
-        return site.members().stream().filter(member -> member.name().equals(vm)).findFirst();
-    }
+  private static Optional<Member> member(Site site, String vm) {
+    return site.members().stream().filter(member -> member.name().equals(vm)).findFirst();
+  }
 
-    private static Instant startOf(Member vm) {
-        return vm.instance().orElseThrow().meta().createdAt();
-    }
+  private static Instant startOf(Member vm) {
+    return vm.instance().orElseThrow().meta().createdAt();
+  }
 }

@@ -19,55 +19,54 @@ import java.util.Optional;
  * from starting there. Stopped VMs count too, because users stop a VM to edit it.
  */
 public final class EditFit {
-    private final GroupObservation observed;
-    private final ClusterId standby;
-    private final Usage usage;
+  private final GroupObservation observed;
+  private final ClusterId standby;
+  private final Usage usage;
 
-    public EditFit(GroupObservation observed, ClusterId standby, RemainingQuota quota) {
-        this.observed = observed;
-        this.standby = standby;
-        this.usage = Usage.UNREAD.withQuotas(Map.of(observed.group().namespace(), quota));
-    }
+  public EditFit(GroupObservation observed, ClusterId standby, RemainingQuota quota) {
+    this.observed = observed;
+    this.standby = standby;
+    this.usage = Usage.UNREAD.withQuotas(Map.of(observed.group().namespace(), quota));
+  }
 
-    /**
-     * @param vm the VM at the active site
-     * @param edited what its definition needs of the standby site
-     * @param sizeOnly whether to assume the scheduling rules of the standby VM
-     */
-    public Optional<Obstacle> obstacle(Member vm, Demand edited, boolean sizeOnly) {
-        Site site = observed.site(standby).orElseThrow();
-        if (site.member(vm.name())
-                .flatMap(Member::demand)
-                .filter(old -> !hasSameNeeds(old, edited))
-                .isEmpty()) {
-            return Optional.empty();
-        }
-        Demand previous =
-                new GroupFit(observed)
-                        .all(standby).stream()
-                                .filter(demand -> demand.name().equals(vm.name()))
-                                .findAny()
-                                .orElseThrow();
-        // A running pod may still have the size from before the edit.
-        Optional<PodSize> size =
-                new LauncherSizes(observed).of(vm).or(() -> vm.demand().flatMap(Demand::size));
-        Demand next =
-                edited.with(size, previous.ignored()).among(previous.replicas(), edited.taken());
-        return StartCheck.addedByEdit(
-                site.nodes(), usage, previous, sizeOnly ? next.withRulesOf(previous) : next);
+  /**
+   * @param vm the VM at the active site
+   * @param edited what its definition needs of the standby site
+   * @param sizeOnly whether to assume the scheduling rules of the standby VM
+   */
+  public Optional<Obstacle> obstacle(Member vm, Demand edited, boolean sizeOnly) {
+    Site site = observed.site(standby).orElseThrow();
+    if (site.member(vm.name())
+        .flatMap(Member::demand)
+        .filter(old -> !hasSameNeeds(old, edited))
+        .isEmpty()) {
+      return Optional.empty();
     }
+    Demand previous =
+        new GroupFit(observed)
+            .all(standby).stream()
+                .filter(demand -> demand.name().equals(vm.name()))
+                .findAny()
+                .orElseThrow();
+    // A running pod may still have the size from before the edit.
+    Optional<PodSize> size =
+        new LauncherSizes(observed).of(vm).or(() -> vm.demand().flatMap(Demand::size));
+    Demand next = edited.with(size, previous.ignored()).among(previous.replicas(), edited.taken());
+    return StartCheck.addedByEdit(
+        site.nodes(), usage, previous, sizeOnly ? next.withRulesOf(previous) : next);
+  }
 
-    /** An estimate for all VMs. Only the sync reads what each site changes in a definition. */
-    public List<Obstacle> expected() {
-        return observed.site(observed.otherThan(standby)).stream()
-                .flatMap(site -> site.members().stream())
-                .flatMap(vm -> vm.demand().flatMap(edited -> obstacle(vm, edited, false)).stream())
-                .toList();
-    }
+  /** An estimate for all VMs. Only the sync reads what each site changes in a definition. */
+  public List<Obstacle> expected() {
+    return observed.site(observed.otherThan(standby)).stream()
+        .flatMap(site -> site.members().stream())
+        .flatMap(vm -> vm.demand().flatMap(edited -> obstacle(vm, edited, false)).stream())
+        .toList();
+  }
 
-    private static boolean hasSameNeeds(Demand one, Demand other) {
-        return one.selectors().equals(other.selectors())
-                && one.needs().equals(other.needs())
-                && one.amounts().equals(other.amounts());
-    }
+  private static boolean hasSameNeeds(Demand one, Demand other) {
+    return one.selectors().equals(other.selectors())
+        && one.needs().equals(other.needs())
+        && one.amounts().equals(other.amounts());
+  }
 }

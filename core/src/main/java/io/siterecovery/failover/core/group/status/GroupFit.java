@@ -27,110 +27,106 @@ import java.util.stream.Stream;
 /** Asks {@link StartCheck} about the VMs of one group. */
 public record GroupFit(GroupObservation observed) {
 
-    private static final Map<String, Ignored> OVERRIDES =
-            Map.of("capacity", Ignored.CAPACITY, "all", Ignored.ALL);
+  private static final Map<String, Ignored> OVERRIDES =
+      Map.of("capacity", Ignored.CAPACITY, "all", Ignored.ALL);
 
-    /** Checks with the quota that the last sync has read. Pods are read only for a request. */
-    public StartCheck check(ClusterId target) {
-        SyncResult found = observed.definitions();
-        boolean current =
-                found.site().filter(target::equals).isPresent()
-                        && SyncDirection.of(observed)
-                                .filter(direction -> direction.to().equals(target))
-                                .isPresent();
-        return check(
-                target,
-                current
-                        ? Usage.UNREAD.withQuotas(
-                                Map.of(observed.group().namespace(), found.quota()))
-                        : Usage.UNREAD);
-    }
+  /** Checks with the quota that the last sync has read. Pods are read only for a request. */
+  public StartCheck check(ClusterId target) {
+    SyncResult found = observed.definitions();
+    boolean current =
+        found.site().filter(target::equals).isPresent()
+            && SyncDirection.of(observed)
+                .filter(direction -> direction.to().equals(target))
+                .isPresent();
+    return check(
+        target,
+        current
+            ? Usage.UNREAD.withQuotas(Map.of(observed.group().namespace(), found.quota()))
+            : Usage.UNREAD);
+  }
 
-    public StartCheck check(ClusterId target, Usage usage) {
-        return observed.site(target)
-                .filter(Site::known)
-                .map(
-                        site ->
-                                StartCheck.of(site.nodes(), usage, List.of(starting(target)))
-                                        .and(terminating(site), ignored()))
-                .orElse(StartCheck.CLEAR);
-    }
+  public StartCheck check(ClusterId target, Usage usage) {
+    return observed
+        .site(target)
+        .filter(Site::known)
+        .map(
+            site ->
+                StartCheck.of(site.nodes(), usage, List.of(starting(target)))
+                    .and(terminating(site), ignored()))
+        .orElse(StartCheck.CLEAR);
+  }
 
-    /** The VMs that a failover would start at a site. */
-    public List<Demand> starting(ClusterId target) {
-        return demands(
-                target,
-                startsAt(target)
-                        .and(vm -> vm.launchers().stream().allMatch(pod -> pod.node() == null)));
-    }
+  /** The VMs that a failover would start at a site. */
+  public List<Demand> starting(ClusterId target) {
+    return demands(
+        target,
+        startsAt(target).and(vm -> vm.launchers().stream().allMatch(pod -> pod.node() == null)));
+  }
 
-    private Predicate<Member> startsAt(ClusterId target) {
-        Optional<Site> site = observed.site(target);
-        Optional<Site> source = observed.site(observed.otherThan(target));
-        if (site.isEmpty() || source.isEmpty()) {
-            return _ -> false;
-        }
-        IdleVms idle = new IdleVms(observed);
-        return vm -> !idle.isIntentionallyStoppedAfter(source.get(), site.get(), vm);
+  private Predicate<Member> startsAt(ClusterId target) {
+    Optional<Site> site = observed.site(target);
+    Optional<Site> source = observed.site(observed.otherThan(target));
+    if (site.isEmpty() || source.isEmpty()) {
+      return _ -> false;
     }
+    IdleVms idle = new IdleVms(observed);
+    return vm -> !idle.isIntentionallyStoppedAfter(source.get(), site.get(), vm);
+  }
 
-    /** A VM that was not recovered is down already, so it loses nothing by waiting for its VMI. */
-    private List<Obstacle> terminating(Site target) {
-        Set<String> down =
-                observed.ownership().map(o -> o.ownership().notRecovered()).orElse(Set.of());
-        return target.members().stream()
-                .filter(vm -> vm.isTerminating() && !down.contains(vm.name()))
-                .filter(startsAt(target.cluster()))
-                .map(
-                        vm ->
-                                new Obstacle(
-                                        observed.group().namespace(),
-                                        vm.name(),
-                                        Obstacle.Cause.VMI_TERMINATING,
-                                        "the previous VMI is still terminating"))
-                .toList();
-    }
+  /** A VM that was not recovered is down already, so it loses nothing by waiting for its VMI. */
+  private List<Obstacle> terminating(Site target) {
+    Set<String> down = observed.ownership().map(o -> o.ownership().notRecovered()).orElse(Set.of());
+    return target.members().stream()
+        .filter(vm -> vm.isTerminating() && !down.contains(vm.name()))
+        .filter(startsAt(target.cluster()))
+        .map(
+            vm ->
+                new Obstacle(
+                    observed.group().namespace(),
+                    vm.name(),
+                    Obstacle.Cause.VMI_TERMINATING,
+                    "the previous VMI is still terminating"))
+        .toList();
+  }
 
-    /** All VMs that exist at a site. A test starts a copy of each. */
-    public List<Demand> all(ClusterId target) {
-        return demands(target, _ -> true);
-    }
+  /** All VMs that exist at a site. A test starts a copy of each. */
+  public List<Demand> all(ClusterId target) {
+    return demands(target, _ -> true);
+  }
 
-    private List<Demand> demands(ClusterId target, Predicate<Member> which) {
-        LauncherSizes sizes = new LauncherSizes(observed);
-        Ignored ignored = ignored();
-        return observed.site(target).stream()
-                .flatMap(site -> site.members().stream())
-                .filter(vm -> vm.demand().isPresent() && which.test(vm))
-                .map(vm -> vm.demand().orElseThrow().with(sizes.of(vm), ignored))
-                .toList();
-    }
+  private List<Demand> demands(ClusterId target, Predicate<Member> which) {
+    LauncherSizes sizes = new LauncherSizes(observed);
+    Ignored ignored = ignored();
+    return observed.site(target).stream()
+        .flatMap(site -> site.members().stream())
+        .filter(vm -> vm.demand().isPresent() && which.test(vm))
+        .map(vm -> vm.demand().orElseThrow().with(sizes.of(vm), ignored))
+        .toList();
+  }
 
-    private Ignored ignored() {
-        return overrides().stream()
-                .map(value -> OVERRIDES.getOrDefault(value, Ignored.NOTHING))
-                .max(Ignored::compareTo)
-                .orElse(Ignored.NOTHING);
-    }
+  private Ignored ignored() {
+    return overrides().stream()
+        .map(value -> OVERRIDES.getOrDefault(value, Ignored.NOTHING))
+        .max(Ignored::compareTo)
+        .orElse(Ignored.NOTHING);
+  }
 
-    /** Says so if the override has a value that overrides nothing. */
-    Optional<String> invalidOverride() {
-        return OVERRIDES.keySet().containsAll(overrides())
-                ? Optional.empty()
-                : Optional.of(
-                        "the annotation %s has no effect; set it to capacity or all"
-                                .formatted(ApiGroups.IGNORE_OBSTACLES));
-    }
+  /** Says so if the override has a value that overrides nothing. */
+  Optional<String> invalidOverride() {
+    return OVERRIDES.keySet().containsAll(overrides())
+        ? Optional.empty()
+        : Optional.of(
+            "the annotation %s has no effect; set it to capacity or all"
+                .formatted(ApiGroups.IGNORE_OBSTACLES));
+  }
 
-    /** Any of the group's objects may have it, because a user may have access to only one site. */
-    private Set<String> overrides() {
-        return Stream.concat(
-                        observed.definition().map(Definition::meta).stream(),
-                        observed.sites().stream()
-                                .flatMap(site -> site.object().stream())
-                                .map(Copy::meta))
-                .map(meta -> meta.annotations().get(ApiGroups.IGNORE_OBSTACLES))
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
-    }
+  /** Any of the group's objects may have it, because a user may have access to only one site. */
+  private Set<String> overrides() {
+    return Stream.concat(
+            observed.definition().map(Definition::meta).stream(),
+            observed.sites().stream().flatMap(site -> site.object().stream()).map(Copy::meta))
+        .map(meta -> meta.annotations().get(ApiGroups.IGNORE_OBSTACLES))
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
+  }
 }

@@ -55,421 +55,405 @@ import org.jspecify.annotations.Nullable;
 /** Computes the status of each of a group's ProtectionGroup objects. */
 public final class GroupReport {
 
-    /** Limit of the CRD schema: the API server refuses a status that exceeds it. */
-    private static final int MAX_WARNINGS = 256;
+  /** Limit of the CRD schema: the API server refuses a status that exceeds it. */
+  private static final int MAX_WARNINGS = 256;
 
-    private final GroupObservation observed;
-    private final List<ClusterId> sites;
-    private final ReplicationHealth replication;
-    private final StartResources startResources;
-    private final UnrecoveredVms unmoved;
-    private final GroupValidation validations;
-    private final TestHistory tests;
-    private final DivergedVms diverged;
-    private final MemberStatuses memberStatuses;
-    private final SiteLossConditions siteLoss;
+  private final GroupObservation observed;
+  private final List<ClusterId> sites;
+  private final ReplicationHealth replication;
+  private final StartResources startResources;
+  private final UnrecoveredVms unmoved;
+  private final GroupValidation validations;
+  private final TestHistory tests;
+  private final DivergedVms diverged;
+  private final MemberStatuses memberStatuses;
+  private final SiteLossConditions siteLoss;
 
-    /**
-     * These values are computed when they are first needed, because most decisions need only a few
-     * of them.
-     */
-    private @Nullable SyncState syncState;
+  /**
+   * These values are computed when they are first needed, because most decisions need only a few of
+   * them.
+   */
+  private @Nullable SyncState syncState;
 
-    private @Nullable ReadinessConditions readiness;
+  private @Nullable ReadinessConditions readiness;
 
-    private @Nullable List<Condition> shared;
+  private @Nullable List<Condition> shared;
 
-    /** The current sync target and its problems. */
-    private record SyncState(Optional<ClusterId> at, SyncResult found) {}
+  /** The current sync target and its problems. */
+  private record SyncState(Optional<ClusterId> at, SyncResult found) {}
 
-    public GroupReport(GroupObservation observed) {
-        this.observed = observed;
-        this.sites = observed.sites().stream().map(Site::cluster).toList();
-        this.replication =
-                new ReplicationHealth(
-                        observed.replication(), sites, observed.activeSite(), observed.now());
-        this.validations = new GroupValidation(observed, this::isBeingCopiedTo);
-        this.tests = new TestHistory(observed);
-        this.startResources = new StartResources(observed);
-        this.unmoved = UnrecoveredVms.of(observed, startResources);
-        this.diverged = new DivergedVms(observed);
-        this.siteLoss = new SiteLossConditions(observed);
-        this.memberStatuses =
-                new MemberStatuses(observed, replication, unmoved, diverged, siteLoss);
+  public GroupReport(GroupObservation observed) {
+    this.observed = observed;
+    this.sites = observed.sites().stream().map(Site::cluster).toList();
+    this.replication =
+        new ReplicationHealth(observed.replication(), sites, observed.activeSite(), observed.now());
+    this.validations = new GroupValidation(observed, this::isBeingCopiedTo);
+    this.tests = new TestHistory(observed);
+    this.startResources = new StartResources(observed);
+    this.unmoved = UnrecoveredVms.of(observed, startResources);
+    this.diverged = new DivergedVms(observed);
+    this.siteLoss = new SiteLossConditions(observed);
+    this.memberStatuses = new MemberStatuses(observed, replication, unmoved, diverged, siteLoss);
+  }
+
+  /** The validation errors at the active site; empty while that site is unreachable. */
+  public Optional<String> failure() {
+    return validations.failure();
+  }
+
+  /** Whether at least one member can be protected at the site where the group's VMs run. */
+  public boolean hasValidMembers() {
+    return validations.hasValidMembers();
+  }
+
+  /** The group's replication health, evaluated for a failover from the active site. */
+  public Health health() {
+    return replication.verdict();
+  }
+
+  /** The status of a ProtectionGroup object that does not define a valid group. */
+  public static ProtectionGroupStatus ofInvalid(
+      GroupId group, String why, List<UnprotectedVm> unprotected, long generation, Instant now) {
+    Condition failed = condition("ValidationFailed", "True", "InvalidConfiguration", why);
+    return ProtectionGroupStatusBuilder.builder()
+        .observedGeneration(generation)
+        .state("Failed")
+        .vmCount(0)
+        .currentState("unknown")
+        .conditions(
+            List.of(
+                new Condition(
+                    failed.type(),
+                    failed.status(),
+                    failed.reason(),
+                    failed.message(),
+                    now,
+                    generation)))
+        .unprotected(unprotected.isEmpty() ? null : unprotected)
+        .build()
+        .withFindings(List.of(GroupFindings.invalid(group, why).withSince(now)));
+  }
+
+  /**
+   * The preflight input for a failover to the target. In an emergency, a missing resource such as
+   * an unsynced Secret does not block the failover: the VMs start with what the target has.
+   */
+  public ObservedGroup preflightInput(Optional<ClusterId> target, boolean emergency) {
+    return preflightInput(
+        target, emergency, target.map(new GroupFit(observed)::check).orElse(StartCheck.CLEAR));
+  }
+
+  /**
+   * @param start refuses a planned failover. An emergency failover starts the VMs anyway, because a
+   *     node may become available
+   */
+  public ObservedGroup preflightInput(
+      Optional<ClusterId> target, boolean emergency, StartCheck start) {
+    Map<ClusterId, Side> sides = new LinkedHashMap<>();
+    observed.sites().forEach(site -> sides.put(site.cluster(), new Sides(observed).of(site)));
+    List<MissingPrerequisite> missing = new ArrayList<>();
+    target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
+    if (!emergency) {
+      missing.addAll(startResources.omittedDisks());
+      target.map(this::uncheckedEdits).ifPresent(missing::addAll);
+      target
+          .map(syncState().found()::preventing)
+          .ifPresent(all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
+      target
+          .filter(to -> !observed.activeSite().equals(Optional.of(to)))
+          .map(new Sides(observed)::missingPolicies)
+          .ifPresent(all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
     }
+    return new ObservedGroup(
+        observed
+            .ownership()
+            .map(ObservedOwnership::ownership)
+            .map(o -> o.withMoreNotRecovered(notRecovered())),
+        failure().or(() -> observed.frozenBy()).or(() -> unfitClasses(target)),
+        health(),
+        missing,
+        sides,
+        observed.replication(),
+        target.filter(this::isBeingCopiedTo).isPresent(),
+        emergency ? Optional.empty() : readinessConditions().refusal(),
+        observed.frozenBy(),
+        remarks(target, emergency, start),
+        target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING),
+        emergency ? List.of() : start.obstacles());
+  }
 
-    /** The validation errors at the active site; empty while that site is unreachable. */
-    public Optional<String> failure() {
-        return validations.failure();
+  private List<String> remarks(Optional<ClusterId> target, boolean emergency, StartCheck start) {
+    List<String> remarks = new ArrayList<>();
+    for (ClusterId to : target.stream().toList()) {
+      Obstacle.describe(emergency ? start.obstacles() : List.of(), Obstacle::vm)
+          .forEach(line -> remarks.add("would wait to start on %s: %s".formatted(to, line)));
+      remarks.addAll(start.remarks(to.name()));
     }
+    remarks.addAll(emergency ? emergencyRemarks(target) : readinessConditions().remarks());
+    return remarks;
+  }
 
-    /** Whether at least one member can be protected at the site where the group's VMs run. */
-    public boolean hasValidMembers() {
-        return validations.hasValidMembers();
+  private List<String> emergencyRemarks(Optional<ClusterId> target) {
+    List<String> remarks = new ArrayList<>(siteLoss.remarks(target));
+    target.ifPresent(
+        to ->
+            remarks.addAll(ReachableCondition.emergencyWarnings(observed, observed.otherThan(to))));
+    return remarks;
+  }
+
+  private Set<String> notRecovered() {
+    return observed.activeSite().map(observed::notRecoveredAt).orElse(Set.of());
+  }
+
+  private Optional<String> unfitClasses(Optional<ClusterId> target) {
+    return target
+        .flatMap(observed::site)
+        .filter(Site::known)
+        .flatMap(s -> Validation.unfitClasses(s, new ReplicatedDisks(observed)));
+  }
+
+  private ReadinessConditions readinessConditions() {
+    ReadinessConditions known = readiness;
+    if (known == null) {
+      known =
+          new ReadinessConditions(
+              observed,
+              syncState().found(),
+              readinessWarnings(),
+              () -> failure().filter(_ -> !hasValidMembers()));
+      readiness = known;
     }
+    return known;
+  }
 
-    /** The group's replication health, evaluated for a failover from the active site. */
-    public Health health() {
-        return replication.verdict();
+  private List<String> readinessWarnings() {
+    List<String> warnings = new ArrayList<>(replication.remarks());
+    warnings.addAll(TwoPrimaries.remarks(observed));
+    new GroupFit(observed).invalidOverride().ifPresent(warnings::add);
+    validations
+        .activeSite()
+        .filter(Site::known)
+        .map(site -> validations.at(site).warnings())
+        .ifPresent(warnings::addAll);
+    return warnings;
+  }
+
+  /** After a restart, a planned failover must wait for the sync to report what it holds back. */
+  private List<MissingPrerequisite> uncheckedEdits(ClusterId target) {
+    return awaitsDefinitions() && isBeingCopiedTo(target)
+        ? new EditFit(observed, target, syncState().found().quota())
+            .expected().stream()
+                .map(edit -> new MissingPrerequisite("the latest definition of VM " + edit.vm()))
+                .toList()
+        : List.of();
+  }
+
+  private boolean isBeingCopiedTo(ClusterId site) {
+    return syncState().at().filter(site::equals).isPresent()
+        && syncState().found().preventing(site).isEmpty();
+  }
+
+  /** Whether resources still have to be compared with or synced to the standby site. */
+  public boolean awaitsDefinitions() {
+    return syncState().at().isPresent() && !syncState().found().compared();
+  }
+
+  private SyncState syncState() {
+    SyncState known = syncState;
+    if (known == null) {
+      Optional<ClusterId> at = SyncDirection.of(observed).map(Direction::to);
+      // Problems are stale once their site is no longer the sync target.
+      boolean current = at.isPresent() && observed.definitions().site().equals(at);
+      known = new SyncState(at, current ? observed.definitions() : SyncResult.NONE);
+      syncState = known;
     }
+    return known;
+  }
 
-    /** The status of a ProtectionGroup object that does not define a valid group. */
-    public static ProtectionGroupStatus ofInvalid(
-            GroupId group,
-            String why,
-            List<UnprotectedVm> unprotected,
-            long generation,
-            Instant now) {
-        Condition failed = condition("ValidationFailed", "True", "InvalidConfiguration", why);
-        return ProtectionGroupStatusBuilder.builder()
-                .observedGeneration(generation)
-                .state("Failed")
-                .vmCount(0)
-                .currentState("unknown")
-                .conditions(
-                        List.of(
-                                new Condition(
-                                        failed.type(),
-                                        failed.status(),
-                                        failed.reason(),
-                                        failed.message(),
-                                        now,
-                                        generation)))
-                .unprotected(unprotected.isEmpty() ? null : unprotected)
-                .build()
-                .withFindings(List.of(GroupFindings.invalid(group, why).withSince(now)));
+  public List<WriteStatus> statuses(Predicate<Copy> which) {
+    List<WriteStatus> writes = new ArrayList<>();
+    for (Site site : observed.sites()) {
+      if (site.known()) {
+        site.object()
+            .filter(which)
+            .ifPresent(copy -> write(Optional.of(site.cluster()), copy, site, writes));
+      }
     }
+    return writes;
+  }
 
-    /**
-     * The preflight input for a failover to the target. In an emergency, a missing resource such as
-     * an unsynced Secret does not block the failover: the VMs start with what the target has.
-     */
-    public ObservedGroup preflightInput(Optional<ClusterId> target, boolean emergency) {
-        return preflightInput(
-                target,
-                emergency,
-                target.map(new GroupFit(observed)::check).orElse(StartCheck.CLEAR));
+  /**
+   * The new status of the group's object in {@code dr-<d>}, if the group was defined there; empty
+   * if it is unchanged.
+   */
+  public Optional<ProtectionGroupStatus> ofQuorumCluster(Copy quorum) {
+    return validations
+        .activeSite()
+        .map(site -> status(quorum, site))
+        .filter(s -> !s.equals(quorum.status()));
+  }
+
+  private void write(Optional<ClusterId> cluster, Copy copy, Site site, List<WriteStatus> writes) {
+    ProtectionGroupStatus fresh = status(copy, site);
+    if (!fresh.equals(copy.status())) {
+      writes.add(new WriteStatus(cluster, copy.meta().resourceVersion(), fresh));
     }
+  }
 
-    /**
-     * @param start refuses a planned failover. An emergency failover starts the VMs anyway, because
-     *     a node may become available
-     */
-    public ObservedGroup preflightInput(
-            Optional<ClusterId> target, boolean emergency, StartCheck start) {
-        Map<ClusterId, Side> sides = new LinkedHashMap<>();
-        observed.sites().forEach(site -> sides.put(site.cluster(), new Sides(observed).of(site)));
-        List<MissingPrerequisite> missing = new ArrayList<>();
-        target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
-        if (!emergency) {
-            missing.addAll(startResources.omittedDisks());
-            target.map(this::uncheckedEdits).ifPresent(missing::addAll);
-            target.map(syncState().found()::preventing)
-                    .ifPresent(
-                            all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
-            target.filter(to -> !observed.activeSite().equals(Optional.of(to)))
-                    .map(new Sides(observed)::missingPolicies)
-                    .ifPresent(
-                            all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
-        }
-        return new ObservedGroup(
-                observed.ownership()
-                        .map(ObservedOwnership::ownership)
-                        .map(o -> o.withMoreNotRecovered(notRecovered())),
-                failure().or(() -> observed.frozenBy()).or(() -> unfitClasses(target)),
-                health(),
-                missing,
-                sides,
-                observed.replication(),
-                target.filter(this::isBeingCopiedTo).isPresent(),
-                emergency ? Optional.empty() : readinessConditions().refusal(),
-                observed.frozenBy(),
-                remarks(target, emergency, start),
-                target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING),
-                emergency ? List.of() : start.obstacles());
-    }
-
-    private List<String> remarks(Optional<ClusterId> target, boolean emergency, StartCheck start) {
-        List<String> remarks = new ArrayList<>();
-        for (ClusterId to : target.stream().toList()) {
-            Obstacle.describe(emergency ? start.obstacles() : List.of(), Obstacle::vm)
-                    .forEach(
-                            line ->
-                                    remarks.add(
-                                            "would wait to start on %s: %s".formatted(to, line)));
-            remarks.addAll(start.remarks(to.name()));
-        }
-        remarks.addAll(emergency ? emergencyRemarks(target) : readinessConditions().remarks());
-        return remarks;
-    }
-
-    private List<String> emergencyRemarks(Optional<ClusterId> target) {
-        List<String> remarks = new ArrayList<>(siteLoss.remarks(target));
-        target.ifPresent(
-                to ->
-                        remarks.addAll(
-                                ReachableCondition.emergencyWarnings(
-                                        observed, observed.otherThan(to))));
-        return remarks;
-    }
-
-    private Set<String> notRecovered() {
-        return observed.activeSite().map(observed::notRecoveredAt).orElse(Set.of());
-    }
-
-    private Optional<String> unfitClasses(Optional<ClusterId> target) {
-        return target.flatMap(observed::site)
-                .filter(Site::known)
-                .flatMap(s -> Validation.unfitClasses(s, new ReplicatedDisks(observed)));
-    }
-
-    private ReadinessConditions readinessConditions() {
-        ReadinessConditions known = readiness;
-        if (known == null) {
-            known =
-                    new ReadinessConditions(
-                            observed,
-                            syncState().found(),
-                            readinessWarnings(),
-                            () -> failure().filter(_ -> !hasValidMembers()));
-            readiness = known;
-        }
-        return known;
-    }
-
-    private List<String> readinessWarnings() {
-        List<String> warnings = new ArrayList<>(replication.remarks());
-        warnings.addAll(TwoPrimaries.remarks(observed));
-        new GroupFit(observed).invalidOverride().ifPresent(warnings::add);
+  private ProtectionGroupStatus status(Copy copy, Site site) {
+    // VMs beyond the deployment's limit are reported here but do not block a failover, which
+    // proceeds without them.
+    Validation validation =
         validations
-                .activeSite()
-                .filter(Site::known)
-                .map(site -> validations.at(site).warnings())
-                .ifPresent(warnings::addAll);
-        return warnings;
-    }
+            .at(site)
+            .and(observed.restrictions().refusesMembers())
+            .and(validations.invalidEdits(copy));
+    ProtectionGroupStatus before = copy.status();
+    Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
+    List<MemberStatus> members =
+        memberStatuses.of(site, validations.activeSite().orElse(site), before);
+    DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
+    ProtectionGroupStatus status =
+        ProtectionGroupStatusBuilder.builder()
+            .observedGeneration(copy.meta().generation())
+            .state(validation.faults().isEmpty() ? "Active" : "Failed")
+            .vmCount(validation.validMembers())
+            .replication(replicationType(copy.spec()))
+            .currentState(memberStatuses.currentState(site))
+            .replicationHealth(healthValue(health()))
+            .syncState(dataState(risk))
+            .warnings(warnings(validation))
+            .activeCluster(observed.activeSite().map(ClusterId::name).orElse(null))
+            .ownershipEpoch(ownership.map(Ownership::epoch).orElse(null))
+            .virtualMachines(members.isEmpty() ? null : members)
+            .dataAtRisk(risk)
+            .conditions(conditions(validation, before, copy.meta().generation()))
+            .lastTest(tests.last().orElse(null))
+            .pastDataAtRisk(RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()))
+            .unprotected(validations.unprotected())
+            .planStage(
+                observed.quorumClusterListed()
+                    ? observed.planStage().orElse(null)
+                    : before.planStage())
+            .build();
+    return status.withFindings(
+        GroupFindings.of(
+            new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),
+            context(),
+            before.findings()));
+  }
 
-    /** After a restart, a planned failover must wait for the sync to report what it holds back. */
-    private List<MissingPrerequisite> uncheckedEdits(ClusterId target) {
-        return awaitsDefinitions() && isBeingCopiedTo(target)
-                ? new EditFit(observed, target, syncState().found().quota())
-                        .expected().stream()
-                                .map(
-                                        edit ->
-                                                new MissingPrerequisite(
-                                                        "the latest definition of VM " + edit.vm()))
-                                .toList()
-                : List.of();
-    }
+  /**
+   * Replication can be degraded although the standby site has every write, as when the VMs cannot
+   * write.
+   */
+  private String dataState(@Nullable DataAtRisk risk) {
+    String state = replication.syncState();
+    boolean complete =
+        risk != null
+            && risk.bytes() == 0
+            && !Boolean.TRUE.equals(risk.unknown())
+            && diverged.repair().isEmpty()
+            && diverged.differences().isEmpty();
+    return state.equals("OutOfSync") && complete ? "InSync" : state;
+  }
 
-    private boolean isBeingCopiedTo(ClusterId site) {
-        return syncState().at().filter(site::equals).isPresent()
-                && syncState().found().preventing(site).isEmpty();
-    }
+  private GroupFindings.Context context() {
+    Optional<ReplicaRebuild.Report> rebuild = ReplicaRebuild.of(observed);
+    return new GroupFindings.Context(
+        sites.stream().map(ClusterId::name).toList(),
+        observed.sites().stream()
+            .filter(site -> !site.known())
+            .map(site -> site.cluster().name())
+            .collect(Collectors.toSet()),
+        rebuild.map(ReplicaRebuild.Report::disks).orElse(List.of()),
+        rebuild.stream()
+            .flatMap(report -> report.commands().stream())
+            .map(command -> new ManualCommand(null, command))
+            .toList(),
+        observed.now());
+  }
 
-    /** Whether resources still have to be compared with or synced to the standby site. */
-    public boolean awaitsDefinitions() {
-        return syncState().at().isPresent() && !syncState().found().compared();
-    }
+  private List<Condition> conditions(
+      Validation validation, ProtectionGroupStatus before, long generation) {
+    List<Condition> old = before.conditions() == null ? List.of() : before.conditions();
+    List<Condition> fresh = new ArrayList<>();
+    fresh.add(
+        validation.faults().isEmpty()
+            ? condition("ValidationFailed", "False", "Valid", "")
+            : condition(
+                "ValidationFailed",
+                "True",
+                "InvalidConfiguration",
+                String.join("; ", validation.faults())));
+    fresh.addAll(shared());
+    new OwnershipConditions(observed).stopped(old).ifPresent(fresh::add);
+    fresh.add(new EmergencyAftermath(observed, health(), diverged).splitBrain());
+    return GroupConditions.merge(fresh, old, generation, observed.now());
+  }
 
-    private SyncState syncState() {
-        SyncState known = syncState;
-        if (known == null) {
-            Optional<ClusterId> at = SyncDirection.of(observed).map(Direction::to);
-            // Problems are stale once their site is no longer the sync target.
-            boolean current = at.isPresent() && observed.definitions().site().equals(at);
-            known = new SyncState(at, current ? observed.definitions() : SyncResult.NONE);
-            syncState = known;
-        }
-        return known;
+  /** Conditions that are the same on all objects of the group. */
+  private List<Condition> shared() {
+    List<Condition> known = shared;
+    if (known == null) {
+      OwnershipConditions ownershipConditions = new OwnershipConditions(observed);
+      known = new ArrayList<>(List.of(ownershipConditions.owned()));
+      ownershipConditions.fenced().ifPresent(known::add);
+      unmoved.condition().ifPresent(known::add);
+      SpecReconciliation.condition(observed).ifPresent(known::add);
+      PowerConflict.condition(observed).ifPresent(known::add);
+      new MigratedVms(observed).condition().ifPresent(known::add);
+      known.add(readinessConditions().synced());
+      known.add(readinessConditions().ready(to -> preflightInput(Optional.of(to), false)));
+      known.addAll(siteLoss.conditions());
+      known.add(replicated());
+      ReplicaRebuild.condition(observed).ifPresent(known::add);
+      known.add(new EmergencyAftermath(observed, health(), diverged).reprotecting());
+      tests.condition().ifPresent(known::add);
+      ReachableCondition.condition(observed).ifPresent(known::add);
+      shared = known;
     }
+    return known;
+  }
 
-    public List<WriteStatus> statuses(Predicate<Copy> which) {
-        List<WriteStatus> writes = new ArrayList<>();
-        for (Site site : observed.sites()) {
-            if (site.known()) {
-                site.object()
-                        .filter(which)
-                        .ifPresent(copy -> write(Optional.of(site.cluster()), copy, site, writes));
-            }
-        }
-        return writes;
-    }
+  private Condition replicated() {
+    return condition(
+        "ReplicationHealthy",
+        switch (health().state()) {
+          case HEALTHY -> "True";
+          case DEGRADED -> "False";
+          case UNKNOWN -> "Unknown";
+        },
+        healthValue(health()),
+        health().reason());
+  }
 
-    /**
-     * The new status of the group's object in {@code dr-<d>}, if the group was defined there; empty
-     * if it is unchanged.
-     */
-    public Optional<ProtectionGroupStatus> ofQuorumCluster(Copy quorum) {
-        return validations
-                .activeSite()
-                .map(site -> status(quorum, site))
-                .filter(s -> !s.equals(quorum.status()));
-    }
+  /**
+   * Whether VMs are running at the standby site. The decision that stops them must also report
+   * them, because the next one cannot detect them.
+   */
+  public boolean isSplitBrainSuspected() {
+    return !EmergencyAftermath.runningElsewhere(observed).isEmpty()
+        || !new DoubleRuns(observed).now().isEmpty();
+  }
 
-    private void write(
-            Optional<ClusterId> cluster, Copy copy, Site site, List<WriteStatus> writes) {
-        ProtectionGroupStatus fresh = status(copy, site);
-        if (!fresh.equals(copy.status())) {
-            writes.add(new WriteStatus(cluster, copy.meta().resourceVersion(), fresh));
-        }
-    }
+  private static String replicationType(ProtectionGroupSpec spec) {
+    return spec.replicationPolicy() != null && spec.replicationPolicy().type() != null
+        ? spec.replicationPolicy().type()
+        : "synchronous";
+  }
 
-    private ProtectionGroupStatus status(Copy copy, Site site) {
-        // VMs beyond the deployment's limit are reported here but do not block a failover, which
-        // proceeds without them.
-        Validation validation =
-                validations
-                        .at(site)
-                        .and(observed.restrictions().refusesMembers())
-                        .and(validations.invalidEdits(copy));
-        ProtectionGroupStatus before = copy.status();
-        Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
-        List<MemberStatus> members =
-                memberStatuses.of(site, validations.activeSite().orElse(site), before);
-        DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
-        ProtectionGroupStatus status =
-                ProtectionGroupStatusBuilder.builder()
-                        .observedGeneration(copy.meta().generation())
-                        .state(validation.faults().isEmpty() ? "Active" : "Failed")
-                        .vmCount(validation.validMembers())
-                        .replication(replicationType(copy.spec()))
-                        .currentState(memberStatuses.currentState(site))
-                        .replicationHealth(healthValue(health()))
-                        .syncState(dataState(risk))
-                        .warnings(warnings(validation))
-                        .activeCluster(observed.activeSite().map(ClusterId::name).orElse(null))
-                        .ownershipEpoch(ownership.map(Ownership::epoch).orElse(null))
-                        .virtualMachines(members.isEmpty() ? null : members)
-                        .dataAtRisk(risk)
-                        .conditions(conditions(validation, before, copy.meta().generation()))
-                        .lastTest(tests.last().orElse(null))
-                        .pastDataAtRisk(
-                                RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()))
-                        .unprotected(validations.unprotected())
-                        .planStage(
-                                observed.quorumClusterListed()
-                                        ? observed.planStage().orElse(null)
-                                        : before.planStage())
-                        .build();
-        return status.withFindings(
-                GroupFindings.of(
-                        new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),
-                        context(),
-                        before.findings()));
-    }
+  private static String healthValue(Health health) {
+    return switch (health.state()) {
+      case HEALTHY -> "Healthy";
+      case DEGRADED -> "Degraded";
+      case UNKNOWN -> "Unknown";
+    };
+  }
 
-    /**
-     * Replication can be degraded although the standby site has every write, as when the VMs cannot
-     * write.
-     */
-    private String dataState(@Nullable DataAtRisk risk) {
-        String state = replication.syncState();
-        boolean complete =
-                risk != null
-                        && risk.bytes() == 0
-                        && !Boolean.TRUE.equals(risk.unknown())
-                        && diverged.repair().isEmpty()
-                        && diverged.differences().isEmpty();
-        return state.equals("OutOfSync") && complete ? "InSync" : state;
-    }
-
-    private GroupFindings.Context context() {
-        Optional<ReplicaRebuild.Report> rebuild = ReplicaRebuild.of(observed);
-        return new GroupFindings.Context(
-                sites.stream().map(ClusterId::name).toList(),
-                observed.sites().stream()
-                        .filter(site -> !site.known())
-                        .map(site -> site.cluster().name())
-                        .collect(Collectors.toSet()),
-                rebuild.map(ReplicaRebuild.Report::disks).orElse(List.of()),
-                rebuild.stream()
-                        .flatMap(report -> report.commands().stream())
-                        .map(command -> new ManualCommand(null, command))
-                        .toList(),
-                observed.now());
-    }
-
-    private List<Condition> conditions(
-            Validation validation, ProtectionGroupStatus before, long generation) {
-        List<Condition> old = before.conditions() == null ? List.of() : before.conditions();
-        List<Condition> fresh = new ArrayList<>();
-        fresh.add(
-                validation.faults().isEmpty()
-                        ? condition("ValidationFailed", "False", "Valid", "")
-                        : condition(
-                                "ValidationFailed",
-                                "True",
-                                "InvalidConfiguration",
-                                String.join("; ", validation.faults())));
-        fresh.addAll(shared());
-        new OwnershipConditions(observed).stopped(old).ifPresent(fresh::add);
-        fresh.add(new EmergencyAftermath(observed, health(), diverged).splitBrain());
-        return GroupConditions.merge(fresh, old, generation, observed.now());
-    }
-
-    /** Conditions that are the same on all objects of the group. */
-    private List<Condition> shared() {
-        List<Condition> known = shared;
-        if (known == null) {
-            OwnershipConditions ownershipConditions = new OwnershipConditions(observed);
-            known = new ArrayList<>(List.of(ownershipConditions.owned()));
-            ownershipConditions.fenced().ifPresent(known::add);
-            unmoved.condition().ifPresent(known::add);
-            SpecReconciliation.condition(observed).ifPresent(known::add);
-            PowerConflict.condition(observed).ifPresent(known::add);
-            new MigratedVms(observed).condition().ifPresent(known::add);
-            known.add(readinessConditions().synced());
-            known.add(readinessConditions().ready(to -> preflightInput(Optional.of(to), false)));
-            known.addAll(siteLoss.conditions());
-            known.add(replicated());
-            ReplicaRebuild.condition(observed).ifPresent(known::add);
-            known.add(new EmergencyAftermath(observed, health(), diverged).reprotecting());
-            tests.condition().ifPresent(known::add);
-            ReachableCondition.condition(observed).ifPresent(known::add);
-            shared = known;
-        }
-        return known;
-    }
-
-    private Condition replicated() {
-        return condition(
-                "ReplicationHealthy",
-                switch (health().state()) {
-                    case HEALTHY -> "True";
-                    case DEGRADED -> "False";
-                    case UNKNOWN -> "Unknown";
-                },
-                healthValue(health()),
-                health().reason());
-    }
-
-    /**
-     * Whether VMs are running at the standby site. The decision that stops them must also report
-     * them, because the next one cannot detect them.
-     */
-    public boolean isSplitBrainSuspected() {
-        return !EmergencyAftermath.runningElsewhere(observed).isEmpty()
-                || !new DoubleRuns(observed).now().isEmpty();
-    }
-
-    private static String replicationType(ProtectionGroupSpec spec) {
-        return spec.replicationPolicy() != null && spec.replicationPolicy().type() != null
-                ? spec.replicationPolicy().type()
-                : "synchronous";
-    }
-
-    private static String healthValue(Health health) {
-        return switch (health.state()) {
-            case HEALTHY -> "Healthy";
-            case DEGRADED -> "Degraded";
-            case UNKNOWN -> "Unknown";
-        };
-    }
-
-    private @Nullable List<String> warnings(Validation validation) {
-        List<String> all = new ArrayList<>(validation.warnings());
-        all.addAll(observed.selection().warnings());
-        return all.isEmpty() ? null : all.stream().limit(MAX_WARNINGS).toList();
-    }
+  private @Nullable List<String> warnings(Validation validation) {
+    List<String> all = new ArrayList<>(validation.warnings());
+    all.addAll(observed.selection().warnings());
+    return all.isEmpty() ? null : all.stream().limit(MAX_WARNINGS).toList();
+  }
 }

@@ -23,146 +23,135 @@ import java.util.Optional;
  */
 record OwnershipConditions(GroupObservation observed) {
 
-    private static final String STOPPED = "Stopped";
+  private static final String STOPPED = "Stopped";
 
-    Condition owned() {
-        Optional<String> frozen = observed.frozenBy();
-        if (frozen.isPresent()) {
-            return condition(
-                    "Owned",
-                    "Unknown",
-                    "Frozen",
-                    frozen.get()
-                            + ", which is newer than the quorum cluster's ownership record, so the group is frozen. "
-                            + ActiveSiteSelection.manualInstructions(observed)
-                                    .orElseGet(this::unfreezeAdvice));
-        }
-        Owner holder =
-                observed.ownership().map(o -> o.ownership().owner()).orElse(new Owner.Unclaimed());
-        return switch (holder) {
-            case Owner.At(var at) -> condition("Owned", "True", "Held", "the active site is " + at);
-            case Owner.Moving(var from, var to) -> moving(from, to);
-            case Owner.Unclaimed() ->
-                    condition(
-                            "Owned",
-                            "False",
-                            "Unclaimed",
-                            ActiveSiteSelection.manualInstructions(observed)
-                                    .or(() -> ActiveSiteSelection.obstacle(observed))
-                                    .orElse(
-                                            "no active site yet; no VM is started or stopped until the group"
-                                                    + " is observed running at exactly one site"));
-        };
+  Condition owned() {
+    Optional<String> frozen = observed.frozenBy();
+    if (frozen.isPresent()) {
+      return condition(
+          "Owned",
+          "Unknown",
+          "Frozen",
+          frozen.get()
+              + ", which is newer than the quorum cluster's ownership record, so the group is frozen. "
+              + ActiveSiteSelection.manualInstructions(observed).orElseGet(this::unfreezeAdvice));
     }
+    Owner holder =
+        observed.ownership().map(o -> o.ownership().owner()).orElse(new Owner.Unclaimed());
+    return switch (holder) {
+      case Owner.At(var at) -> condition("Owned", "True", "Held", "the active site is " + at);
+      case Owner.Moving(var from, var to) -> moving(from, to);
+      case Owner.Unclaimed() ->
+          condition(
+              "Owned",
+              "False",
+              "Unclaimed",
+              ActiveSiteSelection.manualInstructions(observed)
+                  .or(() -> ActiveSiteSelection.obstacle(observed))
+                  .orElse(
+                      "no active site yet; no VM is started or stopped until the group"
+                          + " is observed running at exactly one site"));
+    };
+  }
 
-    private String unfreezeAdvice() {
-        return "If VMs were force-started or the quorum cluster was restored from a backup, run "
-                + Commands.UNFREEZE
-                + " to make the site with the newest fencing tokens active. Without pgctl: "
-                + Commands.deleteOwnership(observed.group(), observed.deployment());
-    }
+  private String unfreezeAdvice() {
+    return "If VMs were force-started or the quorum cluster was restored from a backup, run "
+        + Commands.UNFREEZE
+        + " to make the site with the newest fencing tokens active. Without pgctl: "
+        + Commands.deleteOwnership(observed.group(), observed.deployment());
+  }
 
-    /** Without a failover in progress, this state may need manual action. */
-    private Condition moving(ClusterId from, ClusterId to) {
-        boolean moved = observed.ownership().flatMap(o -> o.ownership().lock()).isPresent();
-        return moved
-                ? condition("Owned", "False", "Moving", "failing over from " + from + " to " + to)
-                : condition(
-                        "Owned",
-                        "False",
-                        "LeftBetween",
-                        "not running at either site: a failover from "
-                                + from
-                                + " to "
-                                + to
-                                + " was interrupted; "
-                                + FailureMessages.betweenSites(
-                                        observed.group(), from, to, observed.deployment()));
-    }
+  /** Without a failover in progress, this state may need manual action. */
+  private Condition moving(ClusterId from, ClusterId to) {
+    boolean moved = observed.ownership().flatMap(o -> o.ownership().lock()).isPresent();
+    return moved
+        ? condition("Owned", "False", "Moving", "failing over from " + from + " to " + to)
+        : condition(
+            "Owned",
+            "False",
+            "LeftBetween",
+            "not running at either site: a failover from "
+                + from
+                + " to "
+                + to
+                + " was interrupted; "
+                + FailureMessages.betweenSites(observed.group(), from, to, observed.deployment()));
+  }
 
-    /**
-     * Present while the group is intentionally stopped. The object at the standby site is always
-     * {@code stopped}, so without this condition the desired state would be lost with the active
-     * site.
-     *
-     * @param old the stored conditions, which stay while the desired state is unknown
-     */
-    Optional<Condition> stopped(List<Condition> old) {
-        Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
-        Optional<Boolean> stopped =
-                ownership
-                        .flatMap(Ownership::pendingState)
-                        .map(Ownership.DesiredPower.STOPPED::equals)
-                        .or(
-                                () ->
-                                        ownership
-                                                .flatMap(o -> o.owner().home())
-                                                .flatMap(observed::site)
-                                                .flatMap(Site::copy)
-                                                .map(
-                                                        copy ->
-                                                                "stopped"
-                                                                        .equals(
-                                                                                copy.spec()
-                                                                                        .desiredState())));
-        return stopped.orElseGet(() -> old.stream().anyMatch(c -> c.type().equals(STOPPED)))
-                ? Optional.of(
-                        condition(
-                                STOPPED,
-                                "True",
-                                "DesiredState",
-                                "desiredState is stopped at the active site"))
-                : Optional.empty();
-    }
+  /**
+   * Present while the group is intentionally stopped. The object at the standby site is always
+   * {@code stopped}, so without this condition the desired state would be lost with the active
+   * site.
+   *
+   * @param old the stored conditions, which stay while the desired state is unknown
+   */
+  Optional<Condition> stopped(List<Condition> old) {
+    Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
+    Optional<Boolean> stopped =
+        ownership
+            .flatMap(Ownership::pendingState)
+            .map(Ownership.DesiredPower.STOPPED::equals)
+            .or(
+                () ->
+                    ownership
+                        .flatMap(o -> o.owner().home())
+                        .flatMap(observed::site)
+                        .flatMap(Site::copy)
+                        .map(copy -> "stopped".equals(copy.spec().desiredState())));
+    return stopped.orElseGet(() -> old.stream().anyMatch(c -> c.type().equals(STOPPED)))
+        ? Optional.of(
+            condition(
+                STOPPED, "True", "DesiredState", "desiredState is stopped at the active site"))
+        : Optional.empty();
+  }
 
-    /** Whether the standby site is prevented from starting the group's VMs. */
-    Optional<Condition> fenced() {
-        Optional<ClusterId> activeSite = observed.activeSite();
-        if (activeSite.isEmpty()) {
-            return Optional.empty();
-        }
-        return observed.sites().stream()
-                .filter(s -> !s.cluster().equals(activeSite.get()))
-                .findFirst()
-                .map(this::fenced);
+  /** Whether the standby site is prevented from starting the group's VMs. */
+  Optional<Condition> fenced() {
+    Optional<ClusterId> activeSite = observed.activeSite();
+    if (activeSite.isEmpty()) {
+      return Optional.empty();
     }
+    return observed.sites().stream()
+        .filter(s -> !s.cluster().equals(activeSite.get()))
+        .findFirst()
+        .map(this::fenced);
+  }
 
-    private Condition fenced(Site other) {
-        if (!other.known()) {
-            return condition(
-                    "Fenced",
-                    "Unknown",
-                    "Pending",
-                    other.cluster() + " is unreachable and is fenced only by DRBD");
-        }
-        MisplacedMembers misplaced = new MisplacedMembers(observed);
-        boolean listed =
-                other.members().stream()
-                        .filter(m -> !misplaced.includes(other, m))
-                        .allMatch(m -> other.fencedBy(m.name()).isPresent());
-        if (!listed) {
-            return condition("Fenced", "False", "Pending", "fencing " + other.cluster());
-        }
-        if (other.fenceEnforced().isEmpty()) {
-            return condition(
-                    "Fenced",
-                    "True",
-                    GroupConditions.CHECKING,
-                    "checking whether an admission policy enforces the fence on "
-                            + other.cluster());
-        }
-        return other.fenceEnforced().get()
-                ? condition(
-                        "Fenced",
-                        "True",
-                        "Admission",
-                        "an admission policy prevents the VMs from starting on " + other.cluster())
-                : condition(
-                        "Fenced",
-                        "True",
-                        "Reactive",
-                        "no admission policy on "
-                                + other.cluster()
-                                + "; VMs started there are stopped within seconds");
+  private Condition fenced(Site other) {
+    if (!other.known()) {
+      return condition(
+          "Fenced",
+          "Unknown",
+          "Pending",
+          other.cluster() + " is unreachable and is fenced only by DRBD");
     }
+    MisplacedMembers misplaced = new MisplacedMembers(observed);
+    boolean listed =
+        other.members().stream()
+            .filter(m -> !misplaced.includes(other, m))
+            .allMatch(m -> other.fencedBy(m.name()).isPresent());
+    if (!listed) {
+      return condition("Fenced", "False", "Pending", "fencing " + other.cluster());
+    }
+    if (other.fenceEnforced().isEmpty()) {
+      return condition(
+          "Fenced",
+          "True",
+          GroupConditions.CHECKING,
+          "checking whether an admission policy enforces the fence on " + other.cluster());
+    }
+    return other.fenceEnforced().get()
+        ? condition(
+            "Fenced",
+            "True",
+            "Admission",
+            "an admission policy prevents the VMs from starting on " + other.cluster())
+        : condition(
+            "Fenced",
+            "True",
+            "Reactive",
+            "no admission policy on "
+                + other.cluster()
+                + "; VMs started there are stopped within seconds");
+  }
 }

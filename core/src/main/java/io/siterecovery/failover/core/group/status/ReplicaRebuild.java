@@ -32,298 +32,264 @@ import java.util.stream.Stream;
  */
 public final class ReplicaRebuild {
 
-    static final String CONDITION = "ReplicasRebuilt";
+  static final String CONDITION = "ReplicasRebuilt";
 
-    /** More would not fit into a message. The others follow when these are done. */
-    private static final int MAX_DISKS = 50;
+  /** More would not fit into a message. The others follow when these are done. */
+  private static final int MAX_DISKS = 50;
 
-    /** Users paste the commands into a shell, and some names in them come from tenants. */
-    private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
+  /** Users paste the commands into a shell, and some names in them come from tenants. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
 
-    /** The state of a disk at the new cluster, the most urgent first. */
-    private enum Stage {
-        NO_SOURCE("NoSourceReplica"),
-        MISSING("ReplicasMissing"),
-        SYNCING("Syncing"),
-        LOST_PEERS("LostNodesRemain"),
-        DONE("");
+  /** The state of a disk at the new cluster, the most urgent first. */
+  private enum Stage {
+    NO_SOURCE("NoSourceReplica"),
+    MISSING("ReplicasMissing"),
+    SYNCING("Syncing"),
+    LOST_PEERS("LostNodesRemain"),
+    DONE("");
 
-        private final String reason;
+    private final String reason;
 
-        Stage(String reason) {
-            this.reason = reason;
-        }
+    Stage(String reason) {
+      this.reason = reason;
     }
+  }
 
-    private record Progress(GroupVolume volume, String resource, Stage stage) {}
+  private record Progress(GroupVolume volume, String resource, Stage stage) {}
 
-    private final GroupObservation observed;
-    private final Site active;
-    private final Site standby;
+  private final GroupObservation observed;
+  private final Site active;
+  private final Site standby;
 
-    /** Nodes of the new cluster whose agents have reported all their resources. */
-    private final List<String> nodes;
+  /** Nodes of the new cluster whose agents have reported all their resources. */
+  private final List<String> nodes;
 
-    private ReplicaRebuild(GroupObservation observed, Site active, Site standby) {
-        this.observed = observed;
-        this.active = active;
-        this.standby = standby;
-        this.nodes =
-                standby.replacement().orElseThrow().stream()
-                        .filter(this::isReporting)
-                        .map(Host::node)
-                        .sorted()
-                        .toList();
+  private ReplicaRebuild(GroupObservation observed, Site active, Site standby) {
+    this.observed = observed;
+    this.active = active;
+    this.standby = standby;
+    this.nodes =
+        standby.replacement().orElseThrow().stream()
+            .filter(this::isReporting)
+            .map(Host::node)
+            .sorted()
+            .toList();
+  }
+
+  /**
+   * @param disks the progress of each disk, or what prevents any
+   */
+  record Report(Condition condition, List<String> disks, List<String> commands) {}
+
+  public static Optional<Condition> condition(GroupObservation observed) {
+    return of(observed).map(Report::condition);
+  }
+
+  static Optional<Report> of(GroupObservation observed) {
+    return observed
+        .activeSite()
+        .flatMap(observed::site)
+        .flatMap(
+            active ->
+                observed.sites().stream()
+                    .filter(site -> !site.cluster().equals(active.cluster()))
+                    .filter(site -> site.known() && site.replacement().isPresent())
+                    .findFirst()
+                    .flatMap(standby -> new ReplicaRebuild(observed, active, standby).report()));
+  }
+
+  private Optional<Report> report() {
+    List<Progress> all =
+        observed.replication().volumes().stream()
+            .flatMap(v -> v.resource().map(r -> new Progress(v, r, stage(v, r))).stream())
+            .sorted(Comparator.comparing(Progress::stage))
+            .toList();
+    List<Progress> open = all.stream().filter(p -> p.stage() != Stage.DONE).toList();
+    // A resync after an ordinary outage is not a rebuild.
+    if (open.isEmpty()
+        || !(wasReported() || open.getFirst().stage().compareTo(Stage.MISSING) <= 0)) {
+      return Optional.empty();
     }
-
-    /**
-     * @param disks the progress of each disk, or what prevents any
-     */
-    record Report(Condition condition, List<String> disks, List<String> commands) {}
-
-    public static Optional<Condition> condition(GroupObservation observed) {
-        return of(observed).map(Report::condition);
+    String summary =
+        "%s was replaced, and %d of %d disks are not replicated to it yet."
+            .formatted(standby.cluster(), open.size(), all.size());
+    if (nodes.isEmpty()) {
+      String message = summary + " No node agent is reporting from it; install the node agents";
+      return report("AgentsMissing", List.of(message), List.of(message), List.of());
     }
+    List<Progress> shown = open.stream().limit(MAX_DISKS).toList();
+    List<String> commands = commands(shown);
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        summary
+            + (commands.isEmpty()
+                ? " Failover to it is possible once they are synced"
+                : " Run these commands where the LINSTOR client is installed. The new nodes must"
+                    + " be LINSTOR satellites before replicas are created on them"));
+    List<String> disks =
+        shown.stream().map(disk -> disk.volume().describe() + ": " + describe(disk)).toList();
+    lines.addAll(disks);
+    lines.addAll(commands);
+    return report(open.getFirst().stage().reason, lines, disks, commands);
+  }
 
-    static Optional<Report> of(GroupObservation observed) {
-        return observed.activeSite()
-                .flatMap(observed::site)
-                .flatMap(
-                        active ->
-                                observed.sites().stream()
-                                        .filter(site -> !site.cluster().equals(active.cluster()))
-                                        .filter(
-                                                site ->
-                                                        site.known()
-                                                                && site.replacement().isPresent())
-                                        .findFirst()
-                                        .flatMap(
-                                                standby ->
-                                                        new ReplicaRebuild(
-                                                                        observed, active, standby)
-                                                                .report()));
+  private Stage stage(GroupVolume volume, String resource) {
+    List<NodeReport> there = withDisk(volume, resource, standby);
+    if (!there.isEmpty()) {
+      if (there.stream().noneMatch(r -> isUpToDate(r, volume))) {
+        return Stage.SYNCING;
+      }
+      return lostPeers(resource).findAny().isPresent() ? Stage.LOST_PEERS : Stage.DONE;
     }
+    return withDisk(volume, resource, active).stream().anyMatch(r -> isUpToDate(r, volume))
+        ? Stage.MISSING
+        : Stage.NO_SOURCE;
+  }
 
-    private Optional<Report> report() {
-        List<Progress> all =
-                observed.replication().volumes().stream()
-                        .flatMap(
-                                v ->
-                                        v
-                                                .resource()
-                                                .map(r -> new Progress(v, r, stage(v, r)))
-                                                .stream())
-                        .sorted(Comparator.comparing(Progress::stage))
-                        .toList();
-        List<Progress> open = all.stream().filter(p -> p.stage() != Stage.DONE).toList();
-        // A resync after an ordinary outage is not a rebuild.
-        if (open.isEmpty()
-                || !(wasReported() || open.getFirst().stage().compareTo(Stage.MISSING) <= 0)) {
-            return Optional.empty();
-        }
-        String summary =
-                "%s was replaced, and %d of %d disks are not replicated to it yet."
-                        .formatted(standby.cluster(), open.size(), all.size());
-        if (nodes.isEmpty()) {
-            String message =
-                    summary + " No node agent is reporting from it; install the node agents";
-            return report("AgentsMissing", List.of(message), List.of(message), List.of());
-        }
-        List<Progress> shown = open.stream().limit(MAX_DISKS).toList();
-        List<String> commands = commands(shown);
-        List<String> lines = new ArrayList<>();
-        lines.add(
-                summary
-                        + (commands.isEmpty()
-                                ? " Failover to it is possible once they are synced"
-                                : " Run these commands where the LINSTOR client is installed. The new nodes must"
-                                        + " be LINSTOR satellites before replicas are created on them"));
-        List<String> disks =
-                shown.stream()
-                        .map(disk -> disk.volume().describe() + ": " + describe(disk))
-                        .toList();
-        lines.addAll(disks);
-        lines.addAll(commands);
-        return report(open.getFirst().stage().reason, lines, disks, commands);
-    }
+  private String describe(Progress disk) {
+    return switch (disk.stage()) {
+      case NO_SOURCE ->
+          ("no node of %s reports an up-to-date replica to sync from. If there is none,"
+                  + " remove the VM from the group and restore it from a backup")
+              .formatted(active.cluster());
+      case MISSING ->
+          disk(disk).filter(Disk::isOfDrbdOperator).isPresent()
+              ? "no replica; the DRBD Operator has to create it"
+              : "no replica";
+      case SYNCING -> syncing(disk);
+      case LOST_PEERS -> "up to date, but DRBD still waits for nodes of the old cluster";
+      case DONE -> "up to date";
+    };
+  }
 
-    private Stage stage(GroupVolume volume, String resource) {
-        List<NodeReport> there = withDisk(volume, resource, standby);
-        if (!there.isEmpty()) {
-            if (there.stream().noneMatch(r -> isUpToDate(r, volume))) {
-                return Stage.SYNCING;
-            }
-            return lostPeers(resource).findAny().isPresent() ? Stage.LOST_PEERS : Stage.DONE;
-        }
-        return withDisk(volume, resource, active).stream().anyMatch(r -> isUpToDate(r, volume))
-                ? Stage.MISSING
-                : Stage.NO_SOURCE;
-    }
+  /** In steps of 10 %, so that not every figure of DRBD causes a write of the status. */
+  private String syncing(Progress disk) {
+    NodeReport target = withDisk(disk.volume(), disk.resource(), standby).getFirst();
+    return target.state().peers().stream()
+        .flatMap(peer -> peer.volumes().stream())
+        .filter(volume -> volume.volume() == disk.volume().number())
+        .flatMap(volume -> Stream.ofNullable(volume.donePercent()))
+        .max(Comparator.naturalOrder())
+        .map(done -> "syncing to %s, %d%% done".formatted(target.node(), ((int) (done / 10)) * 10))
+        .orElse("the replica on %s is waiting to be synced".formatted(target.node()));
+  }
 
-    private String describe(Progress disk) {
-        return switch (disk.stage()) {
-            case NO_SOURCE ->
-                    ("no node of %s reports an up-to-date replica to sync from. If there is none,"
-                                    + " remove the VM from the group and restore it from a backup")
-                            .formatted(active.cluster());
-            case MISSING ->
-                    disk(disk).filter(Disk::isOfDrbdOperator).isPresent()
-                            ? "no replica; the DRBD Operator has to create it"
-                            : "no replica";
-            case SYNCING -> syncing(disk);
-            case LOST_PEERS -> "up to date, but DRBD still waits for nodes of the old cluster";
-            case DONE -> "up to date";
-        };
-    }
+  private List<String> commands(List<Progress> open) {
+    List<Progress> ofLinstor =
+        open.stream()
+            .filter(p -> p.stage() != Stage.NO_SOURCE && isPlain(p.resource()))
+            .filter(p -> disk(p).filter(Disk::isOfDrbdOperator).isEmpty())
+            .toList();
+    return Stream.concat(
+            ofLinstor.stream()
+                .flatMap(p -> lostPeers(p.resource()))
+                .map(Peer::name)
+                .sorted()
+                .map("linstor node lost "::concat),
+            ofLinstor.stream().filter(p -> p.stage() == Stage.MISSING).map(this::creation))
+        .distinct()
+        .toList();
+  }
 
-    /** In steps of 10 %, so that not every figure of DRBD causes a write of the status. */
-    private String syncing(Progress disk) {
-        NodeReport target = withDisk(disk.volume(), disk.resource(), standby).getFirst();
-        return target.state().peers().stream()
-                .flatMap(peer -> peer.volumes().stream())
-                .filter(volume -> volume.volume() == disk.volume().number())
-                .flatMap(volume -> Stream.ofNullable(volume.donePercent()))
-                .max(Comparator.naturalOrder())
-                .map(
-                        done ->
-                                "syncing to %s, %d%% done"
-                                        .formatted(target.node(), ((int) (done / 10)) * 10))
-                .orElse("the replica on %s is waiting to be synced".formatted(target.node()));
-    }
+  /**
+   * Peers that went with the old cluster: no cluster has a node of that name, or a new node has the
+   * name and does not know the resource. Tie-breakers at a third site are neither.
+   */
+  private Stream<Peer> lostPeers(String resource) {
+    List<String> present = reports(resource, standby).map(NodeReport::node).toList();
+    return reports(resource, active)
+        .flatMap(report -> report.state().peers().stream())
+        .filter(peer -> !peer.connection().is(ConnectionState.CONNECTED))
+        .filter(peer -> isPlain(peer.name()) && !present.contains(peer.name()))
+        .filter(
+            peer ->
+                nodes.contains(peer.name())
+                    || observed.replication().removed().contains(peer.name()));
+  }
 
-    private List<String> commands(List<Progress> open) {
-        List<Progress> ofLinstor =
-                open.stream()
-                        .filter(p -> p.stage() != Stage.NO_SOURCE && isPlain(p.resource()))
-                        .filter(p -> disk(p).filter(Disk::isOfDrbdOperator).isEmpty())
-                        .toList();
-        return Stream.concat(
-                        ofLinstor.stream()
-                                .flatMap(p -> lostPeers(p.resource()))
-                                .map(Peer::name)
-                                .sorted()
-                                .map("linstor node lost "::concat),
-                        ofLinstor.stream()
-                                .filter(p -> p.stage() == Stage.MISSING)
-                                .map(this::creation))
-                .distinct()
-                .toList();
-    }
+  private String creation(Progress disk) {
+    String pool =
+        disk(disk)
+            .flatMap(Disk::storageClass)
+            .flatMap(storage -> new ReplicaPlacement(storage.parameters()).pool())
+            .filter(ReplicaRebuild::isPlain)
+            .map(" --storage-pool "::concat)
+            .orElse("");
+    return "linstor resource create " + node(disk.volume().vm()) + " " + disk.resource() + pool;
+  }
 
-    /**
-     * Peers that went with the old cluster: no cluster has a node of that name, or a new node has
-     * the name and does not know the resource. Tie-breakers at a third site are neither.
-     */
-    private Stream<Peer> lostPeers(String resource) {
-        List<String> present = reports(resource, standby).map(NodeReport::node).toList();
-        return reports(resource, active)
-                .flatMap(report -> report.state().peers().stream())
-                .filter(peer -> !peer.connection().is(ConnectionState.CONNECTED))
-                .filter(peer -> isPlain(peer.name()) && !present.contains(peer.name()))
-                .filter(
-                        peer ->
-                                nodes.contains(peer.name())
-                                        || observed.replication().removed().contains(peer.name()));
-    }
+  /**
+   * One node for all disks of a VM: the one that has some of them already, or else the one with the
+   * name of the lost node that had them. That name is free once the listed nodes are removed, while
+   * LINSTOR may still have an old node under any other.
+   */
+  private String node(String vm) {
+    List<GroupVolume> volumes = observed.replication().of(Set.of(vm)).volumes();
+    Stream<String> current =
+        volumes.stream()
+            .flatMap(v -> v.resource().stream().flatMap(r -> withDisk(v, r, standby).stream()))
+            .map(NodeReport::node);
+    Stream<String> former =
+        volumes.stream()
+            .flatMap(v -> v.resource().stream())
+            .flatMap(this::lostPeers)
+            .filter(peer -> peer.volumes().stream().noneMatch(v -> Boolean.TRUE.equals(v.client())))
+            .map(Peer::name)
+            .sorted();
+    return Stream.concat(current, former)
+        .filter(nodes::contains)
+        .findFirst()
+        .orElseGet(() -> nodes.get(Math.floorMod(vm.hashCode(), nodes.size())));
+  }
 
-    private String creation(Progress disk) {
-        String pool =
-                disk(disk)
-                        .flatMap(Disk::storageClass)
-                        .flatMap(storage -> new ReplicaPlacement(storage.parameters()).pool())
-                        .filter(ReplicaRebuild::isPlain)
-                        .map(" --storage-pool "::concat)
-                        .orElse("");
-        return "linstor resource create " + node(disk.volume().vm()) + " " + disk.resource() + pool;
-    }
+  /** The disk at the new cluster, whose storage class may have other pools, or else its source. */
+  private Optional<Disk> disk(Progress progress) {
+    return Stream.of(standby, active)
+        .flatMap(site -> site.members().stream())
+        .flatMap(member -> member.disks().stream())
+        .filter(disk -> disk.claim().equals(progress.volume().pvc()) && disk.pvc().isPresent())
+        .findFirst();
+  }
 
-    /**
-     * One node for all disks of a VM: the one that has some of them already, or else the one with
-     * the name of the lost node that had them. That name is free once the listed nodes are removed,
-     * while LINSTOR may still have an old node under any other.
-     */
-    private String node(String vm) {
-        List<GroupVolume> volumes = observed.replication().of(Set.of(vm)).volumes();
-        Stream<String> current =
-                volumes.stream()
-                        .flatMap(
-                                v ->
-                                        v.resource().stream()
-                                                .flatMap(r -> withDisk(v, r, standby).stream()))
-                        .map(NodeReport::node);
-        Stream<String> former =
-                volumes.stream()
-                        .flatMap(v -> v.resource().stream())
-                        .flatMap(this::lostPeers)
-                        .filter(
-                                peer ->
-                                        peer.volumes().stream()
-                                                .noneMatch(v -> Boolean.TRUE.equals(v.client())))
-                        .map(Peer::name)
-                        .sorted();
-        return Stream.concat(current, former)
-                .filter(nodes::contains)
-                .findFirst()
-                .orElseGet(() -> nodes.get(Math.floorMod(vm.hashCode(), nodes.size())));
-    }
+  private List<NodeReport> withDisk(GroupVolume volume, String resource, Site site) {
+    return reports(resource, site).filter(r -> r.disk(volume.number()).isPresent()).toList();
+  }
 
-    /**
-     * The disk at the new cluster, whose storage class may have other pools, or else its source.
-     */
-    private Optional<Disk> disk(Progress progress) {
-        return Stream.of(standby, active)
-                .flatMap(site -> site.members().stream())
-                .flatMap(member -> member.disks().stream())
-                .filter(
-                        disk ->
-                                disk.claim().equals(progress.volume().pvc())
-                                        && disk.pvc().isPresent())
-                .findFirst();
-    }
+  private Stream<NodeReport> reports(String resource, Site site) {
+    return observed.replication().reportsOf(resource, site.cluster()).stream()
+        .filter(r -> !r.state().volumes().isEmpty());
+  }
 
-    private List<NodeReport> withDisk(GroupVolume volume, String resource, Site site) {
-        return reports(resource, site).filter(r -> r.disk(volume.number()).isPresent()).toList();
-    }
+  private boolean wasReported() {
+    return active.copy().stream()
+        .flatMap(
+            copy ->
+                Objects.requireNonNullElse(copy.status().conditions(), List.<Condition>of())
+                    .stream())
+        .anyMatch(condition -> condition.type().equals(CONDITION));
+  }
 
-    private Stream<NodeReport> reports(String resource, Site site) {
-        return observed.replication().reportsOf(resource, site.cluster()).stream()
-                .filter(r -> !r.state().volumes().isEmpty());
-    }
+  private boolean isReporting(Host host) {
+    return isPlain(host.node())
+        && host.heartbeat() instanceof Heartbeat.Received heartbeat
+        && heartbeat.complete()
+        && Freshness.REPORT.isAlive(heartbeat.appendedAt(), observed.now());
+  }
 
-    private boolean wasReported() {
-        return active.copy().stream()
-                .flatMap(
-                        copy ->
-                                Objects.requireNonNullElse(
-                                        copy.status().conditions(), List.<Condition>of())
-                                        .stream())
-                .anyMatch(condition -> condition.type().equals(CONDITION));
-    }
+  private static boolean isUpToDate(NodeReport report, GroupVolume volume) {
+    return report.disk(volume.number()).filter(d -> d.disk().is(DiskState.UP_TO_DATE)).isPresent();
+  }
 
-    private boolean isReporting(Host host) {
-        return isPlain(host.node())
-                && host.heartbeat() instanceof Heartbeat.Received heartbeat
-                && heartbeat.complete()
-                && Freshness.REPORT.isAlive(heartbeat.appendedAt(), observed.now());
-    }
+  private static boolean isPlain(String name) {
+    return PLAIN_NAME.matcher(name).matches();
+  }
 
-    private static boolean isUpToDate(NodeReport report, GroupVolume volume) {
-        return report.disk(volume.number())
-                .filter(d -> d.disk().is(DiskState.UP_TO_DATE))
-                .isPresent();
-    }
-
-    private static boolean isPlain(String name) {
-        return PLAIN_NAME.matcher(name).matches();
-    }
-
-    private static Optional<Report> report(
-            String reason, List<String> lines, List<String> disks, List<String> commands) {
-        return Optional.of(
-                new Report(
-                        GroupConditions.condition(
-                                CONDITION, "False", reason, String.join("\n", lines)),
-                        disks,
-                        commands));
-    }
+  private static Optional<Report> report(
+      String reason, List<String> lines, List<String> disks, List<String> commands) {
+    return Optional.of(
+        new Report(
+            GroupConditions.condition(CONDITION, "False", reason, String.join("\n", lines)),
+            disks,
+            commands));
+  }
 }

@@ -38,269 +38,235 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SiteLossOutlook {
 
-    static final String READY = ConditionType.READY_FOR_EMERGENCY.type();
-    static final String TOLERATES = ConditionType.TOLERATES_STANDBY_LOSS.type();
+  static final String READY = ConditionType.READY_FOR_EMERGENCY.type();
+  static final String TOLERATES = ConditionType.TOLERATES_STANDBY_LOSS.type();
 
-    private final GroupObservation observed;
-    private final Site active;
-    private final Site standby;
+  private final GroupObservation observed;
+  private final Site active;
+  private final Site standby;
 
-    /** VMs that an earlier failover did not recover. They do not depend on the active site. */
-    private final Set<String> elsewhere;
+  /** VMs that an earlier failover did not recover. They do not depend on the active site. */
+  private final Set<String> elsewhere;
 
-    private final Replication replication;
-    private final List<ResourceOutlook> resources;
-    private final Set<String> operatorPvcs;
+  private final Replication replication;
+  private final List<ResourceOutlook> resources;
+  private final Set<String> operatorPvcs;
 
-    /** Empty while the group has no active site. */
-    public static Optional<SiteLossOutlook> of(GroupObservation observed) {
-        return observed.activeSite()
-                .flatMap(observed::site)
-                .flatMap(
-                        active ->
-                                observed.sites().stream()
-                                        .filter(site -> !site.cluster().equals(active.cluster()))
-                                        .findFirst()
-                                        .map(
-                                                other ->
-                                                        new SiteLossOutlook(
-                                                                observed, active, other)));
+  /** Empty while the group has no active site. */
+  public static Optional<SiteLossOutlook> of(GroupObservation observed) {
+    return observed
+        .activeSite()
+        .flatMap(observed::site)
+        .flatMap(
+            active ->
+                observed.sites().stream()
+                    .filter(site -> !site.cluster().equals(active.cluster()))
+                    .findFirst()
+                    .map(other -> new SiteLossOutlook(observed, active, other)));
+  }
+
+  private SiteLossOutlook(GroupObservation observed, Site active, Site standby) {
+    this.observed = observed;
+    this.active = active;
+    this.standby = standby;
+    this.elsewhere = observed.notRecoveredAt(active.cluster());
+    this.replication = observed.replication().without(elsewhere);
+    this.resources =
+        ResourceOutlook.of(replication, active.cluster(), standby.cluster(), observed.now());
+    this.operatorPvcs =
+        Stream.concat(active.members().stream(), standby.members().stream())
+            .flatMap(member -> member.disks().stream())
+            .filter(Member.Disk::isOfDrbdOperator)
+            .map(Member.Disk::claim)
+            .collect(Collectors.toSet());
+  }
+
+  /** Absent if the VMs have no disks. */
+  @Nullable DataAtRisk dataAtRisk(@Nullable DataAtRisk before) {
+    return replication.volumes().isEmpty()
+        ? null
+        : DataLossExposure.of(
+            resources, unresolved().findAny().isEmpty() && replication.omitted().isEmpty(), before);
+  }
+
+  Map<String, ResourceOutlook> byPvc() {
+    Map<String, ResourceOutlook> byPvc = new HashMap<>();
+    resources.forEach(one -> one.pvcs().forEach(pvc -> byPvc.put(pvc, one)));
+    return byPvc;
+  }
+
+  public Condition ready() {
+    if (!standby.known()) {
+      String message =
+          "The standby site %s is unreachable, so no failover can start"
+              .formatted(standby.cluster());
+      return condition(READY, "Unknown", "StandbyUnreachable", message);
     }
+    VmForecasts<Emergency> vms = emergency();
+    String summary = vms.summary(SiteLossOutlook::predicate);
+    DataAtRisk risk = dataAtRisk(null);
+    // With its date, because a message must not change at midnight.
+    String loss = ". " + DataLossText.LABEL + DataLossText.atRisk(risk, null);
+    String message =
+        isActiveSiteDown()
+            ? "%s is unreachable. In an emergency failover to %s, %s%s"
+                .formatted(active.cluster(), standby.cluster(), summary, risk == null ? "" : loss)
+            : "If %s is lost, %s%s%s"
+                .formatted(
+                    active.cluster(),
+                    summary,
+                    risk != null && Boolean.TRUE.equals(risk.unknown()) ? loss : "",
+                    vms.nextStep());
+    return switch (vms.worst().orElse(Emergency.UNKNOWN)) {
+      case UNATTENDED -> condition(READY, "True", "Unattended", message);
+      case CONFIRMATION_NEEDED -> condition(READY, "True", "ConfirmationNeeded", message);
+      case UNKNOWN -> condition(READY, "Unknown", "NotReported", message);
+      case DATA_AT_RISK -> condition(READY, "False", "DataAtRisk", message);
+      case NOT_RECOVERABLE -> condition(READY, "False", "NotRecoverable", message);
+    };
+  }
 
-    private SiteLossOutlook(GroupObservation observed, Site active, Site standby) {
-        this.observed = observed;
-        this.active = active;
-        this.standby = standby;
-        this.elsewhere = observed.notRecoveredAt(active.cluster());
-        this.replication = observed.replication().without(elsewhere);
-        this.resources =
-                ResourceOutlook.of(
-                        replication, active.cluster(), standby.cluster(), observed.now());
-        this.operatorPvcs =
-                Stream.concat(active.members().stream(), standby.members().stream())
-                        .flatMap(member -> member.disks().stream())
-                        .filter(Member.Disk::isOfDrbdOperator)
-                        .map(Member.Disk::claim)
-                        .collect(Collectors.toSet());
+  /** For each VM that would need more than an emergency request: a clause that says what. */
+  Map<String, String> caveats() {
+    Map<String, String> caveats = new HashMap<>();
+    emergency()
+        .byVm()
+        .forEach(
+            (vm, forecast) -> {
+              if (forecast.outcome() != Emergency.UNATTENDED) {
+                caveats.put(
+                    vm,
+                    "%s if %s is lost (%.600s)"
+                        .formatted(caveat(forecast.outcome()), active.cluster(), forecast.why()));
+              }
+            });
+    return caveats;
+  }
+
+  private static String caveat(Emergency outcome) {
+    return outcome == Emergency.CONFIRMATION_NEEDED ? "needs confirmation" : predicate(outcome);
+  }
+
+  private VmForecasts<Emergency> emergency() {
+    VmForecasts<Emergency> vms = new VmForecasts<>();
+    // A VM without disks is recovered with the others, but provides no quorum evidence itself.
+    vms.add(
+        members(),
+        replication.volumes().isEmpty()
+            ? Forecast.of(Emergency.CONFIRMATION_NEEDED, "no disks, so no quorum")
+            : Forecast.of(Emergency.UNATTENDED, ""));
+    resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.emergency())));
+    for (GroupVolume disk : replication.omitted()) {
+      vms.add(Set.of(disk.vm()), Forecast.of(Emergency.DATA_AT_RISK, why(disk)));
     }
-
-    /** Absent if the VMs have no disks. */
-    @Nullable DataAtRisk dataAtRisk(@Nullable DataAtRisk before) {
-        return replication.volumes().isEmpty()
-                ? null
-                : DataLossExposure.of(
-                        resources,
-                        unresolved().findAny().isEmpty() && replication.omitted().isEmpty(),
-                        before);
+    MismatchedVolumes.of(replication)
+        .forEach(gap -> vms.add(gap.vms(), Forecast.of(Emergency.NOT_RECOVERABLE, gap.message())));
+    unresolved()
+        .forEach(v -> vms.add(Set.of(v.vm()), Forecast.of(Emergency.NOT_RECOVERABLE, why(v))));
+    for (MissingPrerequisite missing : new StartResources(observed).missingAt(standby)) {
+      vms.add(
+          missing.vm().filter(vm -> !elsewhere.contains(vm)).stream().toList(),
+          Forecast.of(
+              Emergency.NOT_RECOVERABLE, standby.cluster() + " is missing " + missing.what()));
     }
-
-    Map<String, ResourceOutlook> byPvc() {
-        Map<String, ResourceOutlook> byPvc = new HashMap<>();
-        resources.forEach(one -> one.pvcs().forEach(pvc -> byPvc.put(pvc, one)));
-        return byPvc;
+    for (SyncProblem problem : observed.definitions().unusableAt(standby.cluster())) {
+      // The standby VM is the one that starts, and it may have kept an earlier definition.
+      vms.add(
+          standby.members().stream()
+              .filter(member -> member.needs(problem.id()))
+              .map(Member::name)
+              .filter(vm -> !elsewhere.contains(vm))
+              .toList(),
+          Forecast.of(
+              Emergency.NOT_RECOVERABLE,
+              "on %s, %s".formatted(standby.cluster(), SyncResult.described(problem))));
     }
-
-    public Condition ready() {
-        if (!standby.known()) {
-            String message =
-                    "The standby site %s is unreachable, so no failover can start"
-                            .formatted(standby.cluster());
-            return condition(READY, "Unknown", "StandbyUnreachable", message);
-        }
-        VmForecasts<Emergency> vms = emergency();
-        String summary = vms.summary(SiteLossOutlook::predicate);
-        DataAtRisk risk = dataAtRisk(null);
-        // With its date, because a message must not change at midnight.
-        String loss = ". " + DataLossText.LABEL + DataLossText.atRisk(risk, null);
-        String message =
-                isActiveSiteDown()
-                        ? "%s is unreachable. In an emergency failover to %s, %s%s"
-                                .formatted(
-                                        active.cluster(),
-                                        standby.cluster(),
-                                        summary,
-                                        risk == null ? "" : loss)
-                        : "If %s is lost, %s%s%s"
-                                .formatted(
-                                        active.cluster(),
-                                        summary,
-                                        risk != null && Boolean.TRUE.equals(risk.unknown())
-                                                ? loss
-                                                : "",
-                                        vms.nextStep());
-        return switch (vms.worst().orElse(Emergency.UNKNOWN)) {
-            case UNATTENDED -> condition(READY, "True", "Unattended", message);
-            case CONFIRMATION_NEEDED -> condition(READY, "True", "ConfirmationNeeded", message);
-            case UNKNOWN -> condition(READY, "Unknown", "NotReported", message);
-            case DATA_AT_RISK -> condition(READY, "False", "DataAtRisk", message);
-            case NOT_RECOVERABLE -> condition(READY, "False", "NotRecoverable", message);
-        };
-    }
-
-    /** For each VM that would need more than an emergency request: a clause that says what. */
-    Map<String, String> caveats() {
-        Map<String, String> caveats = new HashMap<>();
-        emergency()
-                .byVm()
-                .forEach(
-                        (vm, forecast) -> {
-                            if (forecast.outcome() != Emergency.UNATTENDED) {
-                                caveats.put(
-                                        vm,
-                                        "%s if %s is lost (%.600s)"
-                                                .formatted(
-                                                        caveat(forecast.outcome()),
-                                                        active.cluster(),
-                                                        forecast.why()));
-                            }
-                        });
-        return caveats;
-    }
-
-    private static String caveat(Emergency outcome) {
-        return outcome == Emergency.CONFIRMATION_NEEDED ? "needs confirmation" : predicate(outcome);
-    }
-
-    private VmForecasts<Emergency> emergency() {
-        VmForecasts<Emergency> vms = new VmForecasts<>();
-        // A VM without disks is recovered with the others, but provides no quorum evidence itself.
+    for (Obstacle obstacle : new GroupFit(observed).check(standby.cluster()).obstacles()) {
+      if (!elsewhere.contains(obstacle.vm())) {
         vms.add(
-                members(),
-                replication.volumes().isEmpty()
-                        ? Forecast.of(Emergency.CONFIRMATION_NEEDED, "no disks, so no quorum")
-                        : Forecast.of(Emergency.UNATTENDED, ""));
-        resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.emergency())));
-        for (GroupVolume disk : replication.omitted()) {
-            vms.add(Set.of(disk.vm()), Forecast.of(Emergency.DATA_AT_RISK, why(disk)));
-        }
-        MismatchedVolumes.of(replication)
-                .forEach(
-                        gap ->
-                                vms.add(
-                                        gap.vms(),
-                                        Forecast.of(Emergency.NOT_RECOVERABLE, gap.message())));
-        unresolved()
-                .forEach(
-                        v ->
-                                vms.add(
-                                        Set.of(v.vm()),
-                                        Forecast.of(Emergency.NOT_RECOVERABLE, why(v))));
-        for (MissingPrerequisite missing : new StartResources(observed).missingAt(standby)) {
-            vms.add(
-                    missing.vm().filter(vm -> !elsewhere.contains(vm)).stream().toList(),
-                    Forecast.of(
-                            Emergency.NOT_RECOVERABLE,
-                            standby.cluster() + " is missing " + missing.what()));
-        }
-        for (SyncProblem problem : observed.definitions().unusableAt(standby.cluster())) {
-            // The standby VM is the one that starts, and it may have kept an earlier definition.
-            vms.add(
-                    standby.members().stream()
-                            .filter(member -> member.needs(problem.id()))
-                            .map(Member::name)
-                            .filter(vm -> !elsewhere.contains(vm))
-                            .toList(),
-                    Forecast.of(
-                            Emergency.NOT_RECOVERABLE,
-                            "on %s, %s"
-                                    .formatted(standby.cluster(), SyncResult.described(problem))));
-        }
-        for (Obstacle obstacle : new GroupFit(observed).check(standby.cluster()).obstacles()) {
-            if (!elsewhere.contains(obstacle.vm())) {
-                vms.add(
-                        List.of(obstacle.vm()),
-                        Forecast.of(
-                                obstacle.isTemporary()
-                                        ? Emergency.UNKNOWN
-                                        : Emergency.NOT_RECOVERABLE,
-                                "would wait to start on %s: %s"
-                                        .formatted(standby.cluster(), obstacle.detail())));
-            }
-        }
-        return vms;
+            List.of(obstacle.vm()),
+            Forecast.of(
+                obstacle.isTemporary() ? Emergency.UNKNOWN : Emergency.NOT_RECOVERABLE,
+                "would wait to start on %s: %s".formatted(standby.cluster(), obstacle.detail())));
+      }
     }
+    return vms;
+  }
 
-    private static String predicate(Emergency outcome) {
-        return switch (outcome) {
-            case UNATTENDED -> "can be recovered without confirmation";
-            case CONFIRMATION_NEEDED -> "can be recovered after confirmation";
-            case UNKNOWN -> "cannot be assessed";
-            case DATA_AT_RISK -> "would lose recent writes";
-            case NOT_RECOVERABLE -> "cannot be recovered";
-        };
-    }
+  private static String predicate(Emergency outcome) {
+    return switch (outcome) {
+      case UNATTENDED -> "can be recovered without confirmation";
+      case CONFIRMATION_NEEDED -> "can be recovered after confirmation";
+      case UNKNOWN -> "cannot be assessed";
+      case DATA_AT_RISK -> "would lose recent writes";
+      case NOT_RECOVERABLE -> "cannot be recovered";
+    };
+  }
 
-    public Condition tolerates() {
-        VmForecasts<StandbyLoss> vms = new VmForecasts<>();
-        vms.add(members(), Forecast.of(StandbyLoss.RUNS_ON, ""));
-        resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.standbyLoss())));
-        unresolved()
-                .forEach(v -> vms.add(Set.of(v.vm()), Forecast.of(StandbyLoss.UNKNOWN, why(v))));
-        String message =
-                "If %s or the link to it is lost, %s%s"
-                        .formatted(
-                                standby.cluster(),
-                                vms.summary(SiteLossOutlook::predicate),
-                                vms.nextStep());
-        return switch (vms.worst().orElse(StandbyLoss.UNKNOWN)) {
-            case RUNS_ON -> condition(TOLERATES, "True", "ProductionContinues", message);
-            case UNKNOWN -> condition(TOLERATES, "Unknown", "NotReported", message);
-            case FREEZES -> condition(TOLERATES, "False", "ProductionFreezes", message);
-        };
-    }
+  public Condition tolerates() {
+    VmForecasts<StandbyLoss> vms = new VmForecasts<>();
+    vms.add(members(), Forecast.of(StandbyLoss.RUNS_ON, ""));
+    resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.standbyLoss())));
+    unresolved().forEach(v -> vms.add(Set.of(v.vm()), Forecast.of(StandbyLoss.UNKNOWN, why(v))));
+    String message =
+        "If %s or the link to it is lost, %s%s"
+            .formatted(standby.cluster(), vms.summary(SiteLossOutlook::predicate), vms.nextStep());
+    return switch (vms.worst().orElse(StandbyLoss.UNKNOWN)) {
+      case RUNS_ON -> condition(TOLERATES, "True", "ProductionContinues", message);
+      case UNKNOWN -> condition(TOLERATES, "Unknown", "NotReported", message);
+      case FREEZES -> condition(TOLERATES, "False", "ProductionFreezes", message);
+    };
+  }
 
-    private static String predicate(StandbyLoss outcome) {
-        return switch (outcome) {
-            case RUNS_ON -> "would keep running";
-            case UNKNOWN -> "cannot be assessed";
-            case FREEZES -> "would freeze or get I/O errors";
-        };
-    }
+  private static String predicate(StandbyLoss outcome) {
+    return switch (outcome) {
+      case RUNS_ON -> "would keep running";
+      case UNKNOWN -> "cannot be assessed";
+      case FREEZES -> "would freeze or get I/O errors";
+    };
+  }
 
-    /**
-     * LINSTOR does not know the DRBD Operator's disks. They always have two replicas and no quorum,
-     * so nothing avoids the confirmation.
-     */
-    private <O extends Enum<O>> Forecast<O> forStorageOf(
-            ResourceOutlook resource, Forecast<O> forecast) {
-        if (forecast.fix().isEmpty()
-                || resource.pvcs().stream().noneMatch(operatorPvcs::contains)) {
-            return forecast;
-        }
-        Fix check =
-                new Fix(
-                        "check the replicas at both sites",
-                        "kubectl describe drbdvolumes -n " + observed.group().namespace());
-        return new Forecast<>(
-                forecast.outcome(),
-                forecast.why(),
-                Emergency.CONFIRMATION_NEEDED.equals(forecast.outcome())
-                        ? Optional.empty()
-                        : Optional.of(check));
+  /**
+   * LINSTOR does not know the DRBD Operator's disks. They always have two replicas and no quorum,
+   * so nothing avoids the confirmation.
+   */
+  private <O extends Enum<O>> Forecast<O> forStorageOf(
+      ResourceOutlook resource, Forecast<O> forecast) {
+    if (forecast.fix().isEmpty() || resource.pvcs().stream().noneMatch(operatorPvcs::contains)) {
+      return forecast;
     }
+    Fix check =
+        new Fix(
+            "check the replicas at both sites",
+            "kubectl describe drbdvolumes -n " + observed.group().namespace());
+    return new Forecast<>(
+        forecast.outcome(),
+        forecast.why(),
+        Emergency.CONFIRMATION_NEEDED.equals(forecast.outcome())
+            ? Optional.empty()
+            : Optional.of(check));
+  }
 
-    private boolean isActiveSiteDown() {
-        ClusterId site = active.cluster();
-        return !active.reachable()
-                && replication.reports().stream()
-                        .noneMatch(
-                                r ->
-                                        r.cluster().equals(site)
-                                                && r.isCurrentAt(observed.now(), Freshness.REPORT));
-    }
+  private boolean isActiveSiteDown() {
+    ClusterId site = active.cluster();
+    return !active.reachable()
+        && replication.reports().stream()
+            .noneMatch(
+                r -> r.cluster().equals(site) && r.isCurrentAt(observed.now(), Freshness.REPORT));
+  }
 
-    private List<String> members() {
-        return Stream.concat(active.members().stream(), standby.members().stream())
-                .map(Member::name)
-                .filter(vm -> !elsewhere.contains(vm))
-                .toList();
-    }
+  private List<String> members() {
+    return Stream.concat(active.members().stream(), standby.members().stream())
+        .map(Member::name)
+        .filter(vm -> !elsewhere.contains(vm))
+        .toList();
+  }
 
-    private Stream<GroupVolume> unresolved() {
-        return replication.volumes().stream().filter(volume -> volume.resource().isEmpty());
-    }
+  private Stream<GroupVolume> unresolved() {
+    return replication.volumes().stream().filter(volume -> volume.resource().isEmpty());
+  }
 
-    private static String why(GroupVolume unresolved) {
-        return "PVC %s: %s".formatted(unresolved.pvc(), unresolved.fault());
-    }
+  private static String why(GroupVolume unresolved) {
+    return "PVC %s: %s".formatted(unresolved.pvc(), unresolved.fault());
+  }
 }

@@ -21,75 +21,69 @@ import java.util.stream.Stream;
  */
 record StoredIncidents(GroupObservation observed) {
 
-    Map<String, DoubleRun> doubleRuns() {
-        Map<String, DoubleRun> runs = new TreeMap<>();
-        BinaryOperator<DoubleRun> latest =
-                BinaryOperator.maxBy(
-                        Comparator.comparing(DoubleRun::at).thenComparing(DoubleRun::restarted));
-        statuses()
-                .flatMap(StoredIncidents::members)
-                .forEach(
+  Map<String, DoubleRun> doubleRuns() {
+    Map<String, DoubleRun> runs = new TreeMap<>();
+    BinaryOperator<DoubleRun> latest =
+        BinaryOperator.maxBy(
+            Comparator.comparing(DoubleRun::at).thenComparing(DoubleRun::restarted));
+    statuses()
+        .flatMap(StoredIncidents::members)
+        .forEach(
+            vm ->
+                Optional.ofNullable(vm.ranAtBothSites())
+                    .ifPresent(run -> runs.merge(vm.name(), run, latest)));
+    ofFormat9("RanAtBothSites")
+        .forEach(
+            old ->
+                names(old)
+                    .forEach(
                         vm ->
-                                Optional.ofNullable(vm.ranAtBothSites())
-                                        .ifPresent(run -> runs.merge(vm.name(), run, latest)));
-        ofFormat9("RanAtBothSites")
-                .forEach(
-                        old ->
-                                names(old)
-                                        .forEach(
-                                                vm ->
-                                                        runs.merge(
-                                                                vm,
-                                                                new DoubleRun(
-                                                                        Objects.requireNonNullElse(
-                                                                                old
-                                                                                        .lastTransitionTime(),
-                                                                                observed.now()),
-                                                                        false),
-                                                                latest)));
-        return runs;
-    }
+                            runs.merge(
+                                vm,
+                                new DoubleRun(
+                                    Objects.requireNonNullElse(
+                                        old.lastTransitionTime(), observed.now()),
+                                    false),
+                                latest)));
+    return runs;
+  }
 
-    /** The site by VM. */
-    Map<String, String> ranElsewhere() {
-        Map<String, String> sites = new TreeMap<>();
-        statuses()
-                .flatMap(StoredIncidents::members)
-                .forEach(
-                        vm ->
-                                Optional.ofNullable(vm.ranElsewhereOn())
-                                        .ifPresent(site -> sites.put(vm.name(), site)));
-        ofFormat9("RanElsewhere")
-                .flatMap(StoredIncidents::names)
-                .map(entry -> entry.split(" on ", 2))
-                .filter(parts -> parts.length == 2)
-                .forEach(parts -> sites.put(parts[0], parts[1]));
-        return sites;
-    }
+  /** The site by VM. */
+  Map<String, String> ranElsewhere() {
+    Map<String, String> sites = new TreeMap<>();
+    statuses()
+        .flatMap(StoredIncidents::members)
+        .forEach(
+            vm ->
+                Optional.ofNullable(vm.ranElsewhereOn())
+                    .ifPresent(site -> sites.put(vm.name(), site)));
+    ofFormat9("RanElsewhere")
+        .flatMap(StoredIncidents::names)
+        .map(entry -> entry.split(" on ", 2))
+        .filter(parts -> parts.length == 2)
+        .forEach(parts -> sites.put(parts[0], parts[1]));
+    return sites;
+  }
 
-    /** Up to format 9, only the message of the condition named the VMs. */
-    private Stream<Condition> ofFormat9(String reason) {
-        return statuses()
-                .filter(status -> status.findings() == null)
-                .flatMap(
-                        status ->
-                                ConditionType.SPLIT_BRAIN_SUSPECTED
-                                        .in(status.conditions())
-                                        .stream())
-                .filter(old -> old.reason().equals(reason));
-    }
+  /** Up to format 9, only the message of the condition named the VMs. */
+  private Stream<Condition> ofFormat9(String reason) {
+    return statuses()
+        .filter(status -> status.findings() == null)
+        .flatMap(status -> ConditionType.SPLIT_BRAIN_SUSPECTED.in(status.conditions()).stream())
+        .filter(old -> old.reason().equals(reason));
+  }
 
-    private static Stream<String> names(Condition old) {
-        return Stream.of(old.message().split(" ran (at both|although) ", 2)[0].split(", ", -1));
-    }
+  private static Stream<String> names(Condition old) {
+    return Stream.of(old.message().split(" ran (at both|although) ", 2)[0].split(", ", -1));
+  }
 
-    private Stream<ProtectionGroupStatus> statuses() {
-        return observed.sites().stream()
-                .flatMap(site -> site.object().stream())
-                .map(GroupObservation.Copy::status);
-    }
+  private Stream<ProtectionGroupStatus> statuses() {
+    return observed.sites().stream()
+        .flatMap(site -> site.object().stream())
+        .map(GroupObservation.Copy::status);
+  }
 
-    private static Stream<MemberStatus> members(ProtectionGroupStatus status) {
-        return Optional.ofNullable(status.virtualMachines()).stream().flatMap(List::stream);
-    }
+  private static Stream<MemberStatus> members(ProtectionGroupStatus status) {
+    return Optional.ofNullable(status.virtualMachines()).stream().flatMap(List::stream);
+  }
 }

@@ -20,57 +20,54 @@ import java.util.stream.Collectors;
  */
 final class TwoPrimaries {
 
-    /**
-     * Warnings for sites without an admission policy. Such a site accepts a start of the VM, and
-     * the control plane stops the VM only a moment later.
-     */
-    static List<String> remarks(GroupObservation observed) {
-        return observed.activeSite().stream()
-                .flatMap(
-                        activeSite ->
-                                observed.sites().stream()
-                                        .filter(site -> !site.cluster().equals(activeSite))
-                                        .filter(TwoPrimaries::isFencedReactively)
-                                        .flatMap(
-                                                site ->
-                                                        remark(observed, activeSite, site)
-                                                                .stream()))
-                .toList();
-    }
+  /**
+   * Warnings for sites without an admission policy. Such a site accepts a start of the VM, and the
+   * control plane stops the VM only a moment later.
+   */
+  static List<String> remarks(GroupObservation observed) {
+    return observed.activeSite().stream()
+        .flatMap(
+            activeSite ->
+                observed.sites().stream()
+                    .filter(site -> !site.cluster().equals(activeSite))
+                    .filter(TwoPrimaries::isFencedReactively)
+                    .flatMap(site -> remark(observed, activeSite, site).stream()))
+        .toList();
+  }
 
-    private static boolean isFencedReactively(Site site) {
-        return site.fenceEnforced().filter(holds -> !holds).isPresent();
-    }
+  private static boolean isFencedReactively(Site site) {
+    return site.fenceEnforced().filter(holds -> !holds).isPresent();
+  }
 
-    private static Optional<String> remark(
-            GroupObservation observed, ClusterId activeSite, Site other) {
-        TreeSet<String> claims = new TreeSet<>();
-        for (GroupVolume volume : observed.replication().volumes()) {
-            if (volume.resource().filter(r -> allows(observed, r, activeSite, other)).isPresent()) {
-                claims.add(volume.pvc());
-            }
-        }
-        return claims.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        ("DRBD allows two primaries for %s, and %s has no admission policy to prevent the"
-                                        + " VM from starting. If it is started there, both sites can write until it is stopped")
-                                .formatted(String.join(", ", claims), other.cluster()));
+  private static Optional<String> remark(
+      GroupObservation observed, ClusterId activeSite, Site other) {
+    TreeSet<String> claims = new TreeSet<>();
+    for (GroupVolume volume : observed.replication().volumes()) {
+      if (volume.resource().filter(r -> allows(observed, r, activeSite, other)).isPresent()) {
+        claims.add(volume.pvc());
+      }
     }
+    return claims.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ("DRBD allows two primaries for %s, and %s has no admission policy to prevent the"
+                    + " VM from starting. If it is started there, both sites can write until it is stopped")
+                .formatted(String.join(", ", claims), other.cluster()));
+  }
 
-    private static boolean allows(
-            GroupObservation observed, String resource, ClusterId activeSite, Site other) {
-        Set<String> there =
-                observed.replication().reportsOf(resource, other.cluster()).stream()
-                        .map(NodeReport::node)
-                        .collect(Collectors.toSet());
-        return observed.replication().reportsOf(resource, activeSite).stream()
-                .filter(r -> r.isCurrentAt(observed.now(), Freshness.REPORT))
-                .flatMap(r -> r.state().peers().stream())
-                .filter(peer -> there.contains(peer.name()))
-                .map(Peer::allowTwoPrimaries)
-                .anyMatch(Boolean.TRUE::equals);
-    }
+  private static boolean allows(
+      GroupObservation observed, String resource, ClusterId activeSite, Site other) {
+    Set<String> there =
+        observed.replication().reportsOf(resource, other.cluster()).stream()
+            .map(NodeReport::node)
+            .collect(Collectors.toSet());
+    return observed.replication().reportsOf(resource, activeSite).stream()
+        .filter(r -> r.isCurrentAt(observed.now(), Freshness.REPORT))
+        .flatMap(r -> r.state().peers().stream())
+        .filter(peer -> there.contains(peer.name()))
+        .map(Peer::allowTwoPrimaries)
+        .anyMatch(Boolean.TRUE::equals);
+  }
 
-    private TwoPrimaries() {}
+  private TwoPrimaries() {}
 }

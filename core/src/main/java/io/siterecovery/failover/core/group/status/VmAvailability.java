@@ -25,127 +25,113 @@ import java.util.stream.Stream;
  */
 final class VmAvailability {
 
-    private final GroupObservation observed;
-    private final Indexed<GroupVolume> volumes;
+  private final GroupObservation observed;
+  private final Indexed<GroupVolume> volumes;
 
-    VmAvailability(GroupObservation observed) {
-        this.observed = observed;
-        this.volumes = Indexed.by(GroupVolume::vm, observed.replication().volumes());
-    }
+  VmAvailability(GroupObservation observed) {
+    this.observed = observed;
+    this.volumes = Indexed.by(GroupVolume::vm, observed.replication().volumes());
+  }
 
-    /**
-     * @param home the active site, or the source of a failover
-     */
-    Availability of(Site home, String vm) {
-        Member member =
-                home.member(vm)
-                        .filter(_ -> home.known() && observed.frozenBy().isEmpty())
-                        .orElse(null);
-        if (member == null) {
-            return Availability.UNKNOWN;
-        }
-        if (member.power() != Power.UP) {
-            return isStoppedOnPurpose(home, member) ? Availability.STOPPED : Availability.DOWN;
-        }
-        if (writeObstacle(home.cluster(), vm).isPresent()) {
-            return Availability.CANNOT_WRITE;
-        }
-        return resources(vm).allMatch(resource -> isReported(home, member, resource))
-                ? Availability.RUNNING
-                : Availability.UNKNOWN;
+  /**
+   * @param home the active site, or the source of a failover
+   */
+  Availability of(Site home, String vm) {
+    Member member =
+        home.member(vm).filter(_ -> home.known() && observed.frozenBy().isEmpty()).orElse(null);
+    if (member == null) {
+      return Availability.UNKNOWN;
     }
+    if (member.power() != Power.UP) {
+      return isStoppedOnPurpose(home, member) ? Availability.STOPPED : Availability.DOWN;
+    }
+    if (writeObstacle(home.cluster(), vm).isPresent()) {
+      return Availability.CANNOT_WRITE;
+    }
+    return resources(vm).allMatch(resource -> isReported(home, member, resource))
+        ? Availability.RUNNING
+        : Availability.UNKNOWN;
+  }
 
-    /** Why a running VM cannot write at a site. */
-    Optional<String> writeObstacle(ClusterId site, String vm) {
-        return resources(vm)
-                .flatMap(resource -> current(site, resource))
-                .filter(NodeReport::isInUse)
-                .flatMap(
-                        report ->
-                                obstacle(report.state())
-                                        .map(what -> report.node() + " " + what)
-                                        .stream())
-                .findFirst();
-    }
+  /** Why a running VM cannot write at a site. */
+  Optional<String> writeObstacle(ClusterId site, String vm) {
+    return resources(vm)
+        .flatMap(resource -> current(site, resource))
+        .filter(NodeReport::isInUse)
+        .flatMap(
+            report -> obstacle(report.state()).map(what -> report.node() + " " + what).stream())
+        .findFirst();
+  }
 
-    private static Optional<String> obstacle(DrbdResourceState state) {
-        if (state.volumes().stream().anyMatch(volume -> Boolean.FALSE.equals(volume.quorum()))) {
-            return Optional.of("has lost DRBD quorum");
-        }
-        if (state.suspended().stream().anyMatch(why -> !why.isEmpty() && !why.equals("no"))) {
-            return Optional.of(
-                    "has suspended I/O (%s)".formatted(String.join(", ", state.suspended())));
-        }
-        if (Boolean.TRUE.equals(state.forceIoFailures())) {
-            return Optional.of("fails all I/O after a forced demotion");
-        }
-        boolean hasData =
-                state.volumes().stream()
-                        .allMatch(
-                                volume ->
-                                        volume.disk().is(DiskState.UP_TO_DATE)
-                                                || state.peers().stream()
-                                                        .flatMap(peer -> peer.volumes().stream())
-                                                        .anyMatch(
-                                                                peer ->
-                                                                        peer.volume()
-                                                                                        == volume
-                                                                                                .volume()
-                                                                                && peer.peerDisk()
-                                                                                        .is(
-                                                                                                DiskState
-                                                                                                        .UP_TO_DATE)));
-        return hasData ? Optional.empty() : Optional.of("reaches no up-to-date replica");
+  private static Optional<String> obstacle(DrbdResourceState state) {
+    if (state.volumes().stream().anyMatch(volume -> Boolean.FALSE.equals(volume.quorum()))) {
+      return Optional.of("has lost DRBD quorum");
     }
+    if (state.suspended().stream().anyMatch(why -> !why.isEmpty() && !why.equals("no"))) {
+      return Optional.of("has suspended I/O (%s)".formatted(String.join(", ", state.suspended())));
+    }
+    if (Boolean.TRUE.equals(state.forceIoFailures())) {
+      return Optional.of("fails all I/O after a forced demotion");
+    }
+    boolean hasData =
+        state.volumes().stream()
+            .allMatch(
+                volume ->
+                    volume.disk().is(DiskState.UP_TO_DATE)
+                        || state.peers().stream()
+                            .flatMap(peer -> peer.volumes().stream())
+                            .anyMatch(
+                                peer ->
+                                    peer.volume() == volume.volume()
+                                        && peer.peerDisk().is(DiskState.UP_TO_DATE)));
+    return hasData ? Optional.empty() : Optional.of("reaches no up-to-date replica");
+  }
 
-    /** A node without an agent is vouched for by a peer that sees it as Primary. */
-    private boolean isReported(Site home, Member member, String resource) {
-        Set<String> hosts = member.guestHosts();
-        return current(home.cluster(), resource)
-                .anyMatch(
-                        report ->
-                                hosts.contains(report.node())
-                                        || report.isInUse()
-                                        || report.state().peers().stream()
-                                                .anyMatch(
-                                                        peer ->
-                                                                hosts.contains(peer.name())
-                                                                        && peer.role()
-                                                                                .is(Role.PRIMARY)));
-    }
+  /** A node without an agent is vouched for by a peer that sees it as Primary. */
+  private boolean isReported(Site home, Member member, String resource) {
+    Set<String> hosts = member.guestHosts();
+    return current(home.cluster(), resource)
+        .anyMatch(
+            report ->
+                hosts.contains(report.node())
+                    || report.isInUse()
+                    || report.state().peers().stream()
+                        .anyMatch(
+                            peer -> hosts.contains(peer.name()) && peer.role().is(Role.PRIMARY)));
+  }
 
-    private boolean isStoppedOnPurpose(Site home, Member member) {
-        IdleVms idle = new IdleVms(observed);
-        if (observed.notRecoveredAt(home.cluster()).contains(member.name())) {
-            return false;
-        }
-        // A failover sets the desired state of its source to stopped, which no user asked for.
-        boolean failingOver =
-                observed.ownership()
-                        .filter(
-                                o ->
-                                        o.ownership().lock().isPresent()
-                                                || o.ownership().owner() instanceof Owner.Moving)
-                        .isPresent();
-        return idle.isIntentionallyStopped(home, member)
-                || (!failingOver
-                        && (idle.neverRan(home, member)
-                                || observed.specAt(home)
-                                        .filter(
-                                                spec ->
-                                                        "stopped".equals(spec.desiredState())
-                                                                || (Boolean.TRUE.equals(
-                                                                                spec.paused())
-                                                                        && member.halted()))
-                                        .isPresent()));
+  private boolean isStoppedOnPurpose(Site home, Member member) {
+    IdleVms idle = new IdleVms(observed);
+    if (observed.notRecoveredAt(home.cluster()).contains(member.name())) {
+      return false;
     }
+    // A failover sets the desired state of its source to stopped, which no user asked for.
+    boolean failingOver =
+        observed
+            .ownership()
+            .filter(
+                o ->
+                    o.ownership().lock().isPresent()
+                        || o.ownership().owner() instanceof Owner.Moving)
+            .isPresent();
+    return idle.isIntentionallyStopped(home, member)
+        || (!failingOver
+            && (idle.neverRan(home, member)
+                || observed
+                    .specAt(home)
+                    .filter(
+                        spec ->
+                            "stopped".equals(spec.desiredState())
+                                || (Boolean.TRUE.equals(spec.paused()) && member.halted()))
+                    .isPresent()));
+  }
 
-    private Stream<String> resources(String vm) {
-        return volumes.with(vm).stream().flatMap(volume -> volume.resource().stream());
-    }
+  private Stream<String> resources(String vm) {
+    return volumes.with(vm).stream().flatMap(volume -> volume.resource().stream());
+  }
 
-    private Stream<NodeReport> current(ClusterId site, String resource) {
-        return observed.replication().reportsOf(resource, site).stream()
-                .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT));
-    }
+  private Stream<NodeReport> current(ClusterId site, String resource) {
+    return observed.replication().reportsOf(resource, site).stream()
+        .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT));
+  }
 }
