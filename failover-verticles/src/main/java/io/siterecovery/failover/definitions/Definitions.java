@@ -20,7 +20,7 @@ import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
 import io.siterecovery.failover.core.network.PodSelection;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;

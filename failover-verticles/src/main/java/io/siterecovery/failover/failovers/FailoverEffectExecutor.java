@@ -12,7 +12,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.failovers.TaintRemoval.Removal;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;

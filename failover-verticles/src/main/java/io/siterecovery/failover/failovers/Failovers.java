@@ -26,7 +26,7 @@ import io.siterecovery.failover.core.failover.StepScope;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
-import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.failovers.store.FailoverRecords;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.FailoverStore;

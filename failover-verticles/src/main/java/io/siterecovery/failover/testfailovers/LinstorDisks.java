@@ -6,7 +6,7 @@ import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.VolumeHandle;
+import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.testfailover.CloneSpace;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Verdict;

@@ -19,7 +19,7 @@ import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
-import io.siterecovery.failover.core.proof.Replication;
+import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;

@@ -13,7 +13,7 @@ import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.group.membership.ReplicaPlacement;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.proof.VolumeHandle;
+import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;

@@ -16,7 +16,7 @@ import io.siterecovery.failover.core.diagnosis.HealthChecks.Modules;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.view.facts.TenantView;
 import java.time.Instant;
 import java.util.HashMap;

@@ -23,7 +23,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
-import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.runtime.Debouncer;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;

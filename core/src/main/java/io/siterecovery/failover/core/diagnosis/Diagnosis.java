@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.diagnosis;
 import io.siterecovery.events.drbd.DrbdVersions;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import java.util.List;

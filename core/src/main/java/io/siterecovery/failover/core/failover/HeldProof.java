@@ -5,8 +5,8 @@ import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.proof.Freshness;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,11 +2,11 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.failover.core.failover.Observation.Power;
-import io.siterecovery.failover.core.proof.DrbdCommand;
-import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.EmergencyProof;
-import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.failover.core.refusal.SuspendedIo;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommands;
+import io.siterecovery.failover.core.repair.StuckReplicas;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

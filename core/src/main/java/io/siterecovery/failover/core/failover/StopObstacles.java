@@ -2,10 +2,10 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.proof.DrbdCommand;
-import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommands;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

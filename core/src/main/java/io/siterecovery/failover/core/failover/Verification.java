@@ -1,7 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.FencingToken;
-import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
@@ -9,9 +8,10 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.MismatchedVolumes;
 import io.siterecovery.failover.core.proof.PlannedProof;
 import io.siterecovery.failover.core.proof.ProofGap;
-import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.StuckReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.DrbdCommand;
-import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.ProofGap;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommands;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,10 +3,15 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 
+import io.siterecovery.failover.core.loss.LossEstimate;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.StuckReplicas;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +24,7 @@ import java.util.stream.Stream;
  * <p>Safety: marks say which data a VM starts with, not who can write. Every other part of the
  * proof still applies, and {@link LossEstimate} reports the marks as a possible loss.
  */
-final class AcceptedMarks {
+public final class AcceptedMarks {
 
   private static final Set<LinkProblem> MARKS =
       EnumSet.of(
@@ -76,7 +81,7 @@ final class AcceptedMarks {
   }
 
   /** The most that a reporting replica has marked on an idle link to or from the target. */
-  static long bytes(SiteLink link) {
+  public static long bytes(SiteLink link) {
     Set<String> targets =
         link.targets().stream()
             .filter(r -> r.hasDisk() && r.isCurrentAt(link.now(), link.freshness()))
@@ -95,8 +100,8 @@ final class AcceptedMarks {
                     .allMatch(
                         v ->
                             !Boolean.TRUE.equals(v.client())
-                                && (v.replication().is(ESTABLISHED) || Replicas.isVerified(v))))
-        .mapToLong(SiteLink::outOfSync)
+                                && (v.replication().is(ESTABLISHED) || Links.isVerified(v))))
+        .mapToLong(Links::outOfSync)
         .max()
         .orElse(0);
   }

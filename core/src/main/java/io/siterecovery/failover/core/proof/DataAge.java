@@ -8,8 +8,11 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.Generation;
-import io.siterecovery.failover.core.proof.Replication.Heartbeat;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -159,7 +162,7 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
         .filter(peer -> !peer.connection().is(CONNECTED))
         .filter(peer -> !peer.volumes().isEmpty())
         .filter(peer -> peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null))
-        .mapToLong(SiteLink::outOfSync);
+        .mapToLong(Links::outOfSync);
   }
 
   /** A disk is also Consistent for a moment after another Primary has vanished. */

@@ -9,13 +9,17 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.messages.ReplicaMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.LostHosts;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -246,7 +250,7 @@ public final class EmergencyProof {
   private void requireKnownResources() {
     for (GroupVolume volume : at.replication().volumes()) {
       if (volume.resource().isEmpty()) {
-        gaps.add(volume.unresolved());
+        gaps.add(ProofGap.unresolved(volume));
       }
     }
   }
@@ -408,7 +412,10 @@ public final class EmergencyProof {
               .filter(best -> !replicas.acceptsWrites(best) && which.test(replicas))
               .map(best -> Promotions.instead(best, replicas))
               .ifPresent(
-                  best -> commands.add(DrbdCommand.regainQuorum(best, replicas::isAtTarget)));
+                  best ->
+                      commands.add(
+                          DrbdCommand.regainQuorum(
+                              best, replicas::isAtTarget, Promotions.obstacle(best))));
           replicas.olderOnesThatStart().forEach(r -> commands.add(DrbdCommand.disable(r)));
           replicas.stillPromoted().forEach(r -> commands.add(DrbdCommand.demote(r)));
         });

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.proof;
 
+import io.siterecovery.failover.core.repair.DrbdCommand;
 import java.util.List;
 
 /**

@@ -5,10 +5,11 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.Host;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Replication.Host;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param reporting the current reports of these replicas
  */
-record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
+public record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
 
   /** Source nodes that are confirmed to be off, unreachable, and not connected to the target. */
   Stream<NodeReport> cutOff() {
@@ -111,7 +112,7 @@ record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
     return Stream.concat(unreachable, unreported).anyMatch(peersWithoutReport()::contains);
   }
 
-  static boolean isConnected(NodeReport report, String node) {
+  public static boolean isConnected(NodeReport report, String node) {
     return report.state().peers().stream()
         .anyMatch(p -> p.name().equals(node) && p.connection().is(CONNECTED));
   }

@@ -1,7 +1,8 @@
 package io.siterecovery.failover.core.proof;
 
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

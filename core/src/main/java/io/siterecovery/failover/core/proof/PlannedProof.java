@@ -8,12 +8,15 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -91,10 +94,10 @@ public final class PlannedProof {
   private static List<ProofGap> each(
       Replication replication, Instant now, Consumer<VolumeProof> question) {
     ProofGaps gaps = new ProofGaps();
-    replication.omitted().forEach(disk -> gaps.add(disk.unresolved()));
+    replication.omitted().forEach(disk -> gaps.add(ProofGap.unresolved(disk)));
     for (GroupVolume volume : replication.volumes()) {
       if (volume.resource().isEmpty()) {
-        gaps.add(volume.unresolved());
+        gaps.add(ProofGap.unresolved(volume));
       } else {
         question.accept(new VolumeProof(replication, volume, volume.resource().get(), now, gaps));
       }
@@ -184,7 +187,7 @@ public final class PlannedProof {
       Optional<PeerVolume> at = replicas.volumeAt(peer);
       // These counters include the requests of a verification, which writes nothing.
       require(
-          at.filter(v -> !Replicas.isVerified(v))
+          at.filter(v -> !Links.isVerified(v))
               .map(v -> noneLeft(v.pending()) && noneLeft(v.unacked()))
               .orElse(true),
           report.issue(peer, LinkProblem.WRITES_NOT_ACKNOWLEDGED));

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.proof;
 
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import static io.siterecovery.events.drbd.Role.SECONDARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

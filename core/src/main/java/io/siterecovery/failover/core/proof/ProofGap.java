@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.proof;
 
 import io.siterecovery.failover.core.messages.ReplicaMessages;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.util.List;
 import java.util.Set;
 
@@ -21,6 +22,12 @@ public record ProofGap(Set<String> vms, ReplicaIssue issue, boolean isTransient)
   /** A gap that concerns the whole group and may clear automatically. */
   public static ProofGap transientForGroup(ReplicaIssue issue) {
     return new ProofGap(Set.of(), issue, true);
+  }
+
+  /** The gap of a disk whose DRBD resource is not known. */
+  static ProofGap unresolved(GroupVolume disk) {
+    return new ProofGap(
+        Set.of(disk.vm()), new ReplicaIssue.UnresolvedDisk(disk.describe(), disk.fault()), false);
   }
 
   public static List<ReplicaIssue> issues(List<ProofGap> gaps) {

@@ -7,11 +7,12 @@ import io.siterecovery.events.drbd.DrbdResourceState.Options;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.OnNode;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides whether the quorum that a replica reports proves that no other node can write. */
-final class QuorumEvidence {
+public final class QuorumEvidence {
 
   /**
    * @param disks the node's disks of the group's volumes
@@ -68,7 +69,8 @@ final class QuorumEvidence {
    * The nodes of the source that have no disk and can write to one there. Such a node takes its
    * quorum from the disk, and DRBD 9.3.3 does not count again when the disk loses it later.
    */
-  static List<String> disklessWriters(Replication replication, String resource, ClusterId source) {
+  public static List<String> disklessWriters(
+      Replication replication, String resource, ClusterId source) {
     List<NodeReport> reports = replication.reportsOf(resource, source);
     if (reports.stream().noneMatch(NodeReport::hasDisk)) {
       return List.of();

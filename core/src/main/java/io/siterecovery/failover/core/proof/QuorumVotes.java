@@ -6,7 +6,7 @@ import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Options;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,21 +23,21 @@ import java.util.function.Predicate;
  * @param members the reporting node and its peers
  * @param hasQuorum whether the reporting node has quorum now
  */
-record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
+public record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
 
-  enum Kind {
+  public enum Kind {
     DISK,
     TIE_BREAKER,
     CLIENT
   }
 
-  record Member(String node, Kind kind, boolean connected, boolean outdated) {}
+  public record Member(String node, Kind kind, boolean connected, boolean outdated) {}
 
   /**
    * @param all reports of every node about the resource. Only its peers know whether a diskless
    *     node is a tie-breaker
    */
-  static QuorumVotes of(NodeReport report, List<NodeReport> all) {
+  public static QuorumVotes of(NodeReport report, List<NodeReport> all) {
     List<Member> members = new ArrayList<>();
     members.add(new Member(report.node(), kind(report.node(), all), true, false));
     for (Peer peer : report.state().peers()) {
@@ -77,7 +77,7 @@ record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
   }
 
   /** {@code peer-client} decides: a disk that has failed is Diskless too, and still votes. */
-  static boolean isDiskless(Peer peer) {
+  public static boolean isDiskless(Peer peer) {
     return !peer.volumes().isEmpty()
         && peer.volumes().stream()
             .allMatch(v -> v.client() == null ? v.peerDisk().is(DISKLESS) : v.client());
@@ -90,16 +90,16 @@ record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
         .anyMatch(volume -> !Boolean.FALSE.equals(volume.client()));
   }
 
-  boolean isKnown() {
+  public boolean isKnown() {
     return isOff() || setting.equals("majority") || setting.equals("all") || isNumber();
   }
 
-  boolean isOff() {
+  public boolean isOff() {
     return setting.equals("off");
   }
 
   /** Whether the node would still have quorum after it has lost these peers. */
-  boolean survivesLossOf(Predicate<String> lost) {
+  public boolean survivesLossOf(Predicate<String> lost) {
     if (members.stream().noneMatch(m -> m.connected() && lost.test(m.node()))) {
       return hasQuorum;
     }
@@ -132,7 +132,7 @@ record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
         && setting.chars().allMatch(c -> c >= '0' && c <= '9');
   }
 
-  int count(Kind kind, Predicate<Member> which) {
+  public int count(Kind kind, Predicate<Member> which) {
     return (int) members.stream().filter(m -> m.kind() == kind).filter(which).count();
   }
 }

@@ -9,11 +9,13 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.Heartbeat;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +87,6 @@ record ReplicaProblems(Situation at, String resource) {
     return report.heartbeat() instanceof Heartbeat.Received heartbeat
         && (!heartbeat.moduleLoaded()
             || (!Freshness.PROOF.isAlive(heartbeat.appendedAt(), at.now())
-                && heartbeat.appendedAt().plus(SiteLink.NOTICED_WITHIN).isAfter(at.now())));
+                && heartbeat.appendedAt().plus(Links.NOTICED_WITHIN).isAfter(at.now())));
   }
 }

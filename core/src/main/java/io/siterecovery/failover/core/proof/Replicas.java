@@ -7,8 +7,6 @@ import static io.siterecovery.events.drbd.DiskState.DUNKNOWN;
 import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
-import static io.siterecovery.events.drbd.ReplicationState.VERIFY_S;
-import static io.siterecovery.events.drbd.ReplicationState.VERIFY_T;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
@@ -18,12 +16,17 @@ import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.messages.ReplicaMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Heartbeat;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.MarkedLink;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -328,11 +331,7 @@ public final class Replicas {
 
   /** Whether all writes go to both replicas. A verification does not change that: it only reads. */
   private static boolean isReplicating(PeerVolume at) {
-    return at.replication().is(ESTABLISHED) || isVerified(at);
-  }
-
-  static boolean isVerified(PeerVolume at) {
-    return at.replication().is(VERIFY_S) || at.replication().is(VERIFY_T);
+    return at.replication().is(ESTABLISHED) || Links.isVerified(at);
   }
 
   /** Peers that exist and have a disk of the volume, as far as is known. */

@@ -12,8 +12,12 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Heartbeat;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.repair.MarkedLink;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,19 +35,13 @@ import java.util.stream.Stream;
  * @param sources the last reports of the source, however old they are
  * @param targets the last reports of the target
  */
-record SiteLink(
+public record SiteLink(
     List<NodeReport> sources, List<NodeReport> targets, Freshness freshness, Instant now) {
-
-  /**
-   * DRBD calls a dead link Connected for up to two ping intervals and a ping timeout: 20.5 s with
-   * its defaults. The agent's figures are up to 5 s old.
-   */
-  static final Duration NOTICED_WITHIN = Duration.ofSeconds(30);
 
   /** The report of a demotion still has old figures. The agent reads new ones at once. */
   private static final Duration FIGURES_FOLLOW = Duration.ofMillis(500);
 
-  static SiteLink of(
+  public static SiteLink of(
       Replication replication, String resource, ClusterId source, ClusterId target, Instant now) {
     return new SiteLink(
         replication.reportsOf(resource, source),
@@ -53,7 +51,7 @@ record SiteLink(
   }
 
   /** Whether every write is acknowledged only when the target has it. */
-  boolean isSynchronous() {
+  public boolean isSynchronous() {
     List<Peer> links =
         Stream.concat(
                 targets.stream()
@@ -66,14 +64,14 @@ record SiteLink(
   }
 
   /** Whether the source last reported a complete replica at the target that gets all writes. */
-  boolean isReplicating() {
+  public boolean isReplicating() {
     List<NodeReport> writers = writers();
     return !writers.isEmpty()
         && writers.stream().allMatch(w -> linksToTarget(w).anyMatch(SiteLink::replicates));
   }
 
   /** Whether the source last reported that no complete replica at the target gets its writes. */
-  boolean isInterrupted() {
+  public boolean isInterrupted() {
     return !writers().isEmpty() && !isReplicating();
   }
 
@@ -92,7 +90,7 @@ record SiteLink(
    * The source then writes on after a link cut, and can fail before DRBD marks the target as
    * Outdated. An Inconsistent replica also votes, so the source may have written with it alone.
    */
-  boolean sourceCouldNotWriteAlone() {
+  public boolean sourceCouldNotWriteAlone() {
     List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
     boolean layoutAllows =
         reporting(targets).stream()
@@ -119,7 +117,7 @@ record SiteLink(
     return writers().stream()
         .filter(writer -> linksToTarget(writer).anyMatch(SiteLink::isConnected))
         .flatMap(writer -> links(writer, usable))
-        .anyMatch(peer -> !isConnected(peer) && outOfSync(peer) > 0);
+        .anyMatch(peer -> !isConnected(peer) && Links.outOfSync(peer) > 0);
   }
 
   /** Reports of a lost site can be lost with Kafka's data. */
@@ -143,7 +141,7 @@ record SiteLink(
    * Whether a stop of the VMs leaves all writes at the target: the sites are connected, and no
    * unreachable node of the source can have writes of its own.
    */
-  boolean drainsOnStop() {
+  public boolean drainsOnStop() {
     List<NodeReport> disks = reporting(sources).stream().filter(NodeReport::hasDisk).toList();
     boolean connected =
         reporting(targets).stream()
@@ -180,7 +178,7 @@ record SiteLink(
    * An upper bound of the bytes that the target lacks. There is one only if every node of the
    * source has stopped writing, has noticed the loss of the target, and has counted since.
    */
-  Optional<Long> bound() {
+  public Optional<Long> bound() {
     List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
     boolean counted =
         !disks.isEmpty()
@@ -191,12 +189,12 @@ record SiteLink(
     return counted
         ? disks.stream()
             .flatMap(this::linksToTarget)
-            .map(p -> outOfSync(p) + Objects.requireNonNull(p.apInFlightBytes()))
+            .map(p -> Links.outOfSync(p) + Objects.requireNonNull(p.apInFlightBytes()))
             .max(Long::compare)
         : Optional.empty();
   }
 
-  boolean isIdle(NodeReport report) {
+  public boolean isIdle(NodeReport report) {
     return report.isCurrentAt(now, freshness)
         && report.state().role().is(SECONDARY)
         && !lastReported(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));
@@ -215,24 +213,18 @@ record SiteLink(
   }
 
   /** The bytes that the source last counted as missing at the target. This is no upper bound. */
-  long measured() {
+  public long measured() {
     return writers().stream()
         .flatMap(this::linksToTarget)
-        .mapToLong(SiteLink::outOfSync)
+        .mapToLong(Links::outOfSync)
         .max()
         .orElse(0);
   }
 
-  static long outOfSync(Peer peer) {
-    return peer.volumes().stream()
-        .mapToLong(v -> Objects.requireNonNullElse(v.outOfSyncBytes(), 0L))
-        .sum();
-  }
-
   /** A time at which the target is known to have had all writes; empty if none is known. */
-  Optional<Instant> lastInSync() {
+  public Optional<Instant> lastInSync() {
     return earliest(writers().stream().map(this::lastInSync).toList())
-        .map(at -> at.minus(NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
+        .map(at -> at.minus(Links.NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** A VM can start from the replica that has the least data, so that one counts. */
@@ -285,7 +277,7 @@ record SiteLink(
   }
 
   /** The heartbeats of a later run of the agent say nothing about this report. */
-  static Instant lastReported(NodeReport report) {
+  public static Instant lastReported(NodeReport report) {
     return report.heartbeat() instanceof Heartbeat.Received heartbeat
             && heartbeat.complete()
             && heartbeat.incarnation().equals(report.state().incarnation())
@@ -319,7 +311,7 @@ record SiteLink(
   }
 
   /** Whether the nodes of the source that may write are all reporting. */
-  boolean areWritersReporting() {
+  public boolean areWritersReporting() {
     List<NodeReport> writers = writers();
     return !writers.isEmpty() && reporting(writers).size() == writers.size();
   }

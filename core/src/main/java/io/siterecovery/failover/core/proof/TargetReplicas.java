@@ -9,11 +9,12 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.Heartbeat;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

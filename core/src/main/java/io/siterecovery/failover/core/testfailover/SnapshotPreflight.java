@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.testfailover;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.failover.core.proof.VolumeHandle;
+import io.siterecovery.failover.core.replication.VolumeHandle;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

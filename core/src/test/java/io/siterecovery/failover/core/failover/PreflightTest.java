@@ -18,7 +18,7 @@ import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
-import io.siterecovery.failover.core.proof.Resync;
+import io.siterecovery.failover.core.replication.Resync;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.failover.core.proof.AgentActions;
+import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;

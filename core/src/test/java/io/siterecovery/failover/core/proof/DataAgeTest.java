@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

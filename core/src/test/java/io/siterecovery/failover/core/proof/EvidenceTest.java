@@ -10,9 +10,10 @@ import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.proof;
 
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.failover.core.replication.Replication;
 
 /** The replicas of a disk whose source is lost, for tests of other packages. */
 public final class LostSource extends EmergencyScene {

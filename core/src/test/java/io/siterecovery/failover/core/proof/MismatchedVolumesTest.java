@@ -2,7 +2,8 @@ package io.siterecovery.failover.core.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -11,8 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.proof.PlannedProofRows.Fault;
 import io.siterecovery.failover.core.proof.PlannedProofRows.Row;
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

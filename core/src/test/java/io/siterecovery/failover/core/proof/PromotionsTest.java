@@ -9,6 +9,8 @@ import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.DrbdCommands;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,9 @@ class PromotionsTest {
   @Test
   void a_promotion_that_the_agent_refuses_is_not_advised() {
     first.to("n3").role = Role.PRIMARY;
-    assertThat(DrbdCommand.regainQuorum(first.report(), _ -> true).text())
+    assertThat(
+            DrbdCommand.regainQuorum(first.report(), _ -> true, Promotions.obstacle(first.report()))
+                .text())
         .isEqualTo(
             "on n2, which must not be promoted while a connected node may be writing: drbdadm status pvc-1");
   }

@@ -3,8 +3,9 @@ package io.siterecovery.failover.core.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Host;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.Host;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

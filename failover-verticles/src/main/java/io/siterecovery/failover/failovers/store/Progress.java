@@ -1,6 +1,6 @@
 package io.siterecovery.failover.failovers.store;
 
-import io.siterecovery.failover.core.proof.LossEstimate;
+import io.siterecovery.failover.core.loss.LossEstimate;
 import io.siterecovery.model.FailoverStatus.Estimate;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
-import io.siterecovery.failover.core.proof.VolumeHandle;
+import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.model.ApiGroups;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
-import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.drbd.RoutedBeats;
-import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

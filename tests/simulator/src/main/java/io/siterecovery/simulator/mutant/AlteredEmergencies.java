@@ -12,8 +12,8 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
-import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.function.UnaryOperator;
 
 /** Emergencies decide from an altered state of the replication. */

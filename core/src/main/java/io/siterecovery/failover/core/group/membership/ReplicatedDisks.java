@@ -4,7 +4,7 @@ import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
-import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 
 /**
  * Disks that DRBD replicates between both sites. The storage class alone does not show this,

@@ -8,7 +8,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.LostHosts;
+import io.siterecovery.failover.core.replication.LostHosts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.failover.core.forecast.ResourceOutlook;
+import io.siterecovery.failover.core.forecast.ResourceOutlook.Lag;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
-import io.siterecovery.failover.core.proof.LastContacts;
-import io.siterecovery.failover.core.proof.ResourceOutlook;
-import io.siterecovery.failover.core.proof.ResourceOutlook.Lag;
+import io.siterecovery.failover.core.loss.LastContacts;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.time.Instant;
 import java.util.List;

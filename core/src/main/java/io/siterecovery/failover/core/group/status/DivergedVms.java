@@ -2,10 +2,10 @@ package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.BlockDifference;
-import io.siterecovery.failover.core.proof.Divergence;
-import io.siterecovery.failover.core.proof.SplitBrainRepair;
-import io.siterecovery.failover.core.proof.StuckReplicas;
+import io.siterecovery.failover.core.repair.BlockDifference;
+import io.siterecovery.failover.core.repair.Divergence;
+import io.siterecovery.failover.core.repair.SplitBrainRepair;
+import io.siterecovery.failover.core.repair.StuckReplicas;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ProtectionGroupStatusDivergedDataBuilder;
 import java.time.Instant;

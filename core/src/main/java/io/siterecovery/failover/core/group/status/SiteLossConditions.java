@@ -2,10 +2,10 @@ package io.siterecovery.failover.core.group.status;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
+import io.siterecovery.failover.core.forecast.ResourceOutlook;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.ResourceOutlook;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.util.ArrayList;

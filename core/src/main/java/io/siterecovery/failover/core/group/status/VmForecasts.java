@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.group.status;
 
-import io.siterecovery.failover.core.proof.Forecast;
-import io.siterecovery.failover.core.proof.Forecast.Fix;
+import io.siterecovery.failover.core.forecast.Forecast;
+import io.siterecovery.failover.core.layout.Fix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

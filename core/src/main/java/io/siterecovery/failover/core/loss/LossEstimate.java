@@ -1,0 +1,208 @@
+package io.siterecovery.failover.core.loss;
+
+import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.AcceptedMarks;
+import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.proof.SiteLink;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.model.FailoverStatus.LastContact;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Estimates the data that a failover lost.
+ *
+ * @param bytes upper limit; empty if it is unknown
+ * @param inSyncAt the last time at which all volumes are known to have been in sync
+ * @param volumes for each volume, the last reported state of every replica and the report's age
+ * @param countedBytes what the source last counted as missing; no upper limit
+ * @param lastContact empty unless the source is unreachable
+ */
+public record LossEstimate(
+    Outcome outcome,
+    Optional<Long> bytes,
+    Optional<Instant> inSyncAt,
+    List<String> volumes,
+    long countedBytes,
+    Optional<LastContact> lastContact) {
+
+  public enum Outcome {
+    NO_LOSS("NoLoss"),
+    LOSSY("Lossy"),
+    UNKNOWN("Unknown");
+
+    private final String value;
+
+    Outcome(String value) {
+      this.value = value;
+    }
+
+    /** The value in the status of a Failover. */
+    public String value() {
+      return value;
+    }
+  }
+
+  public LossEstimate {
+    volumes = List.copyOf(volumes);
+  }
+
+  public LossEstimate(
+      Outcome outcome, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
+    this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty());
+  }
+
+  /**
+   * Estimates the loss of a failover that is allowed under this rule. Whatever the reports do not
+   * prove is unknown.
+   */
+  public static LossEstimate of(
+      Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
+    LossEstimate loss = worst(link -> of(rule, link), replication, source, target, now);
+    // A planned failover has verified that no disk is omitted.
+    return rule == Rule.P ? loss : loss.without(replication.omitted());
+  }
+
+  /**
+   * The same after a forced promotion. A source that has reconnected since may have been
+   * overwritten by the target, so being in sync now says nothing about what it had written.
+   */
+  public static LossEstimate afterPromotion(
+      Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
+    LossEstimate unknown =
+        new LossEstimate(Outcome.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
+    return worst(
+            link -> link.drainsOnStop() ? unknown : of(rule, link),
+            replication,
+            source,
+            target,
+            now)
+        .without(replication.omitted());
+  }
+
+  /**
+   * Nothing bounds the data on such disks. Their entries in {@code volumes} name no resource, so a
+   * later measurement of the other disks cannot settle the loss.
+   */
+  private LossEstimate without(List<GroupVolume> omitted) {
+    return omitted.isEmpty()
+        ? this
+        : new LossEstimate(
+            Outcome.UNKNOWN,
+            Optional.empty(),
+            Optional.empty(),
+            Stream.concat(
+                    volumes.stream(), omitted.stream().map(disk -> label(disk) + disk.fault()))
+                .toList(),
+            countedBytes,
+            Optional.empty());
+  }
+
+  private static LossEstimate worst(
+      Function<SiteLink, LossEstimate> estimate,
+      Replication replication,
+      ClusterId source,
+      ClusterId target,
+      Instant now) {
+    LossEstimate worst =
+        replication.volumes().stream()
+            .map(GroupVolume::resource)
+            .distinct()
+            .map(r -> SiteLink.of(replication, r.orElse(""), source, target, now))
+            .map(estimate)
+            .reduce(none(now), LossEstimate::worse);
+    return new LossEstimate(
+        worst.outcome(),
+        worst.bytes(),
+        worst.inSyncAt(),
+        lastReports(replication, now),
+        worst.countedBytes(),
+        worst.lastContact());
+  }
+
+  static LossEstimate of(Rule rule, SiteLink link) {
+    long marked = AcceptedMarks.bytes(link);
+    boolean nothingLost =
+        switch (rule) {
+          case P -> true;
+          case R -> link.drainsOnStop() && marked == 0;
+          case Q -> link.sourceCouldNotWriteAlone();
+          case F -> false;
+        };
+    Optional<Long> bound = nothingLost || rule != Rule.R ? Optional.empty() : link.bound();
+    if (nothingLost || bound.equals(Optional.of(0L))) {
+      return none(link.now());
+    }
+    return new LossEstimate(
+        bound.isPresent() ? Outcome.LOSSY : Outcome.UNKNOWN,
+        bound,
+        link.lastInSync(),
+        List.of(),
+        Math.max(link.measured(), marked),
+        LastContacts.of(link));
+  }
+
+  private static LossEstimate none(Instant now) {
+    return new LossEstimate(Outcome.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
+  }
+
+  private LossEstimate worse(LossEstimate other) {
+    Outcome worst = outcome.compareTo(other.outcome) > 0 ? outcome : other.outcome;
+    return new LossEstimate(
+        worst,
+        worst == Outcome.UNKNOWN
+            ? Optional.empty()
+            : Optional.of(bytes.orElse(0L) + other.bytes.orElse(0L)),
+        inSyncAt.flatMap(mine -> other.inSyncAt.map(o -> mine.compareTo(o) < 0 ? mine : o)),
+        List.of(),
+        countedBytes + other.countedBytes,
+        LastContacts.together(
+            Stream.of(this, other)
+                .filter(one -> one.outcome != Outcome.NO_LOSS)
+                .map(LossEstimate::lastContact)
+                .toList()));
+  }
+
+  private static List<String> lastReports(Replication replication, Instant now) {
+    return replication.volumes().stream().map(v -> lastReports(v, replication, now)).toList();
+  }
+
+  /** The beginning of the volume's entry in {@code volumes}. */
+  static String label(GroupVolume volume) {
+    return "%s (%s): ".formatted(volume.pvc(), volume.resource().orElse(""));
+  }
+
+  private static String lastReports(GroupVolume volume, Replication replication, Instant now) {
+    String resource = volume.resource().orElse("");
+    return label(volume)
+        + replication.reports().stream()
+            .filter(r -> r.state().resource().equals(resource))
+            .map(r -> lastReport(r, volume.number(), now))
+            .collect(Collectors.joining(", "));
+  }
+
+  private static String lastReport(NodeReport report, int number, Instant now) {
+    String disk =
+        report.state().volumes().stream()
+            .filter(v -> v.volume() == number)
+            .map((Volume v) -> v.disk().raw())
+            .findFirst()
+            .orElse("no disk");
+    String age =
+        switch (report.heartbeat()) {
+          case Heartbeat.Received(_, var at, _, _, _) ->
+              Math.max(0, Duration.between(at, now).toSeconds()) + " s ago";
+          case Heartbeat.Missing _ -> "not reporting";
+        };
+    return "%s %s %s (%s)".formatted(report.node(), report.state().role().raw(), disk, age);
+  }
+}

@@ -1,0 +1,203 @@
+package io.siterecovery.failover.core.repair;
+
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
+import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
+import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
+import static io.siterecovery.events.drbd.Role.PRIMARY;
+
+import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.events.drbd.DrbdActionResult;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.replication.AgentActions;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the replicas that DRBD has left disconnected, and the commands that reconnect them while
+ * keeping the data of the active site.
+ *
+ * <p>After a split brain, one of the two nodes is always StandAlone, and the other may still be
+ * Connecting. StandAlone alone proves nothing: mismatched options and administrators cause it too,
+ * and discarding without a split brain destroys newer data.
+ */
+public final class SplitBrainRepair {
+
+  private final ClusterId active;
+  private final List<Divergence> diverged = new ArrayList<>();
+  private final List<NodeReport> undecided = new ArrayList<>();
+  private final List<DrbdCommand> connects = new ArrayList<>();
+  private final List<DrbdCommand> connectsToLosers = new ArrayList<>();
+  private final List<DrbdCommand> connectsToArmedLosers = new ArrayList<>();
+
+  public SplitBrainRepair(Replication replication, ClusterId active, Instant now) {
+    this.active = active;
+    if (replication.reports().stream().noneMatch(SplitBrainRepair::isStandAlone)) {
+      return;
+    }
+    replication.reports().stream()
+        .filter(report -> report.isCurrentAt(now, Freshness.REPORT))
+        .sorted(Comparator.comparing(NodeReport::node))
+        .collect(
+            Collectors.groupingBy(
+                report -> report.state().resource(), TreeMap::new, Collectors.toList()))
+        .values()
+        .forEach(this::examine);
+  }
+
+  public List<Divergence> diverged() {
+    return List.copyOf(diverged);
+  }
+
+  /** Whether some disconnected replicas have agents that do not report divergence. */
+  public boolean isUndecided() {
+    return !undecided.isEmpty();
+  }
+
+  /** An agent that runs actions reports its UUIDs a moment after it has lost a peer. */
+  public boolean maySoonBeDecided() {
+    return isUndecided() && undecided.stream().allMatch(r -> r.actions() == AgentActions.ENABLED);
+  }
+
+  /** The whole repair, in the order in which an administrator runs it. */
+  public List<DrbdCommand> commands() {
+    return Stream.of(
+            diverged.stream().map(this::discard),
+            undecided.stream().map(DrbdCommand::discardManually),
+            connects.stream(),
+            connectsToLosers.stream())
+        .flatMap(commands -> commands)
+        .toList();
+  }
+
+  /**
+   * The commands that can run now. A winner that connects before the loser is set to discard finds
+   * the split brain again.
+   */
+  public List<DrbdCommand> next() {
+    return Stream.of(
+            diverged.stream().filter(d -> !isDiscarding(d.loser())).map(this::discard),
+            connects.stream(),
+            connectsToArmedLosers.stream())
+        .flatMap(commands -> commands)
+        .toList();
+  }
+
+  private DrbdCommand discard(Divergence divergence) {
+    return divergence.discard(!divergence.loser().cluster().equals(active));
+  }
+
+  private void examine(List<NodeReport> replicas) {
+    List<NodeReport> kept = kept(replicas);
+    List<NodeReport> losers = new ArrayList<>();
+    for (NodeReport replica : replicas) {
+      if (replica.hasDisk() && !kept.contains(replica) && classify(replica, kept)) {
+        losers.add(replica);
+      }
+    }
+    for (NodeReport replica : replicas) {
+      for (NodeReport other : replicas) {
+        if (!losers.contains(replica) && sees(replica, other, STAND_ALONE)) {
+          DrbdCommand connect = DrbdCommand.connect(replica, peer(replica, other).orElseThrow());
+          (losers.contains(other) ? connectsToLosers : connects).add(connect);
+          if (losers.contains(other) && isDiscarding(other)) {
+            connectsToArmedLosers.add(connect);
+          }
+        }
+      }
+      if (!losers.contains(replica)) {
+        replica.state().peers().stream()
+            .filter(SplitBrainRepair::isDroppedTieBreaker)
+            .filter(peer -> replicas.stream().noneMatch(r -> r.node().equals(peer.name())))
+            .forEach(peer -> connects.add(DrbdCommand.connect(replica, peer)));
+      }
+    }
+  }
+
+  /**
+   * A former Primary also drops a tie-breaker that sees the new one. At a third site it has no
+   * agent, but it has no data that could have diverged either.
+   */
+  public static boolean isDroppedTieBreaker(Peer peer) {
+    return peer.connection().is(STAND_ALONE)
+        && !peer.volumes().isEmpty()
+        && peer.volumes().stream().allMatch(v -> Boolean.TRUE.equals(v.client()));
+  }
+
+  /**
+   * @return whether the replica has, or may have, diverged from one whose data is kept
+   */
+  private boolean classify(NodeReport replica, List<NodeReport> kept) {
+    List<Divergence> links = new ArrayList<>();
+    for (NodeReport winner : kept) {
+      boolean apart = sees(replica, winner, STAND_ALONE) || sees(winner, replica, STAND_ALONE);
+      Optional<Peer> toWinner = peer(replica, winner);
+      Optional<Peer> toLoser = peer(winner, replica);
+      if (winner.hasDisk() && apart && toWinner.isPresent() && toLoser.isPresent()) {
+        links.add(new Divergence(replica, toWinner.get(), toLoser.get()));
+      }
+    }
+    Optional<Divergence> shown = links.stream().filter(Divergence::isShown).findFirst();
+    if (shown.isPresent()) {
+      return diverged.add(shown.get());
+    }
+    return !links.stream().allMatch(Divergence::isDecidable) && undecided.add(replica);
+  }
+
+  /**
+   * The nodes whose data stays: those that the VM writes to now, or all nodes of the active site
+   * while no VM uses the resource. A node that is connected to one of them has the same data,
+   * wherever it is.
+   */
+  private List<NodeReport> kept(List<NodeReport> replicas) {
+    List<NodeReport> there =
+        replicas.stream().filter(replica -> replica.cluster().equals(active)).toList();
+    List<NodeReport> inUse =
+        there.stream().filter(replica -> replica.state().role().is(PRIMARY)).toList();
+    List<NodeReport> latest = inUse.isEmpty() ? there : inUse;
+    return replicas.stream()
+        .filter(
+            replica ->
+                latest.contains(replica) || latest.stream().anyMatch(o -> follows(replica, o)))
+        .toList();
+  }
+
+  /** A diskless Primary also connects to a disk that has diverged, unless it is UpToDate. */
+  private static boolean follows(NodeReport replica, NodeReport other) {
+    return sees(replica, other, CONNECTED)
+        && (other.hasDisk()
+            || !other.state().role().is(PRIMARY)
+            || !replica.hasDisk()
+            || replica.state().volumes().stream().allMatch(v -> v.disk().is(UP_TO_DATE)));
+  }
+
+  private static boolean isDiscarding(NodeReport replica) {
+    DrbdActionResult last = replica.state().lastAction();
+    return last != null
+        && last.action().is(DrbdAction.DISCARD_DIVERGED_DATA)
+        && last.outcome().is(ActionOutcome.RUNNING);
+  }
+
+  private static boolean sees(NodeReport report, NodeReport other, ConnectionState connection) {
+    return peer(report, other).filter(p -> p.connection().is(connection)).isPresent();
+  }
+
+  private static Optional<Peer> peer(NodeReport report, NodeReport other) {
+    return report.state().peers().stream().filter(p -> p.name().equals(other.node())).findFirst();
+  }
+
+  private static boolean isStandAlone(NodeReport report) {
+    return report.state().peers().stream().anyMatch(p -> p.connection().is(STAND_ALONE));
+  }
+}
