@@ -3,7 +3,7 @@ package io.siterecovery.failover.adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.group.reachability.UnusedCopies;
+import io.siterecovery.failover.core.group.network.UnusedCopies;
 import io.siterecovery.failover.core.network.PodSelection;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;

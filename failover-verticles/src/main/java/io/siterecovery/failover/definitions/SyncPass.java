@@ -18,7 +18,7 @@ import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.group.reachability.KeptAddresses;
+import io.siterecovery.failover.core.group.network.KeptAddresses;
 import io.siterecovery.failover.core.network.ObjectSummary;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;

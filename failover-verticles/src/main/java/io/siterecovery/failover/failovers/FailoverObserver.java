@@ -1,8 +1,6 @@
 package io.siterecovery.failover.failovers;
 
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverStep;
@@ -20,6 +18,8 @@ import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.status.Diagnosis;
+import io.siterecovery.failover.core.status.Outage;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.view.GroupViews;

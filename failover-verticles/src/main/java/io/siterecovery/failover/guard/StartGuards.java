@@ -8,7 +8,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.group.power.BootRelease;
+import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;

@@ -1,13 +1,11 @@
 package io.siterecovery.failover.plans;
 
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
-import io.siterecovery.failover.core.findings.FindingLists;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.network.ReachableCondition;
 import io.siterecovery.failover.core.group.power.Sides;
-import io.siterecovery.failover.core.group.reachability.ReachableCondition;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -24,6 +22,8 @@ import io.siterecovery.failover.core.plan.RunObservation.Owned;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
 import io.siterecovery.failover.core.request.RequestPolicy;
+import io.siterecovery.failover.core.status.Diagnosis;
+import io.siterecovery.failover.core.status.FindingLists;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.Runs;
 import io.siterecovery.failover.view.facts.TypedKind;

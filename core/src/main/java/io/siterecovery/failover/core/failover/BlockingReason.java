@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -22,6 +21,7 @@ import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.refusal.ManualAction;
 import io.siterecovery.failover.core.refusal.SuspendedIo;
 import io.siterecovery.failover.core.repair.DrbdCommands;
+import io.siterecovery.failover.core.status.Outage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

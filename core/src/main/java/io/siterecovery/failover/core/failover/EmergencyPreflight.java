@@ -1,7 +1,5 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.EmergencyProof;
@@ -12,6 +10,8 @@ import io.siterecovery.failover.core.proof.ProofGap;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.EmergencyCause;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.status.Diagnosis;
+import io.siterecovery.failover.core.status.SiteHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.refusal.Reason;
+import io.siterecovery.failover.core.status.Diagnosis;
+import io.siterecovery.failover.core.status.Outage;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;

@@ -4,7 +4,6 @@ import static io.siterecovery.failover.core.failover.FailoverStart.accepted;
 import static io.siterecovery.failover.core.failover.FailoverStart.begin;
 import static io.siterecovery.failover.core.failover.FailoverStart.withOverriddenNodes;
 
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -15,6 +14,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.refusal.RequestCause;
+import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.core.taint.Taints.Check;
 import java.time.Instant;

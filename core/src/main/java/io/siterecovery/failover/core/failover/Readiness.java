@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.fit.Obstacle;
@@ -8,6 +7,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
+import io.siterecovery.failover.core.status.Diagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

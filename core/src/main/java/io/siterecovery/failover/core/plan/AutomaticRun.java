@@ -1,8 +1,8 @@
 package io.siterecovery.failover.core.plan;
 
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.status.AutomaticResponse.Result;
+import io.siterecovery.failover.core.status.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunSpecBuilder;

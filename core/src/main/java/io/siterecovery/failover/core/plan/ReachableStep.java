@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
-import io.siterecovery.failover.core.group.reachability.ReachableCondition;
+import io.siterecovery.failover.core.group.network.ReachableCondition;
 import io.siterecovery.failover.core.network.Reachability;
 import io.siterecovery.failover.core.network.Reachability.Reason;
 import io.siterecovery.failover.core.ownership.GroupId;

@@ -10,7 +10,6 @@ import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Observation.Power;
@@ -26,6 +25,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
@@ -143,7 +143,7 @@ abstract class PreflightScene {
         ? Optional.of(
             new Diagnosis(
                 site,
-                io.siterecovery.failover.core.diagnosis.SiteHealth.SITE_DOWN,
+                io.siterecovery.failover.core.status.SiteHealth.SITE_DOWN,
                 true,
                 NOW,
                 NOW,

@@ -6,7 +6,6 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
@@ -15,6 +14,7 @@ import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.status.Diagnosis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +134,7 @@ class PreflightWaitsTest extends PreflightScene {
     Diagnosis observed =
         new Diagnosis(
             TARGET,
-            io.siterecovery.failover.core.diagnosis.SiteHealth.HEALTHY,
+            io.siterecovery.failover.core.status.SiteHealth.HEALTHY,
             true,
             NOW,
             NOW,

@@ -5,7 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverStep;
-import io.siterecovery.failover.core.group.power.BootRelease;
+import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.Ownership;
 import java.util.Optional;
 import java.util.Set;

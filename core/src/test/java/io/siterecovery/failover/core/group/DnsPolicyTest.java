@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.failover.core.group.reachability.DnsPolicy;
-import io.siterecovery.failover.core.group.reachability.DnsRecord;
+import io.siterecovery.failover.core.group.network.DnsPolicy;
+import io.siterecovery.failover.core.group.network.DnsRecord;
 import io.siterecovery.failover.core.ownership.GroupId;
 import java.util.List;
 import java.util.Optional;

@@ -7,8 +7,6 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DiskState;
-import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverTimeouts;
@@ -19,6 +17,8 @@ import io.siterecovery.failover.core.group.status.DryRunForecast;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.proof.LostSource;
+import io.siterecovery.failover.core.status.Diagnosis;
+import io.siterecovery.failover.core.status.SiteHealth;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus.Forecast;

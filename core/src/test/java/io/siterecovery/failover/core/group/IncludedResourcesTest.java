@@ -5,10 +5,10 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.group.reachability.IncludedResources;
-import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
-import io.siterecovery.failover.core.group.reachability.ReachableCondition;
-import io.siterecovery.failover.core.group.reachability.UnusedCopies;
+import io.siterecovery.failover.core.group.network.IncludedResources;
+import io.siterecovery.failover.core.group.network.NetworkFeatures;
+import io.siterecovery.failover.core.group.network.ReachableCondition;
+import io.siterecovery.failover.core.group.network.UnusedCopies;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.model.ResourceKind;
 import java.util.Set;

@@ -5,7 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.core.group.reachability.KeptAddresses;
+import io.siterecovery.failover.core.group.network.KeptAddresses;
 import io.siterecovery.failover.core.network.PodAddress;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;

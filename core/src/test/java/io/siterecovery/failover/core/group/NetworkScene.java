@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Selection;
-import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
+import io.siterecovery.failover.core.group.network.NetworkFeatures;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.NetworkObservation;

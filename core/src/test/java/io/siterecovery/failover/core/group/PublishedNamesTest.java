@@ -2,9 +2,9 @@ package io.siterecovery.failover.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.group.reachability.DnsRecord;
-import io.siterecovery.failover.core.group.reachability.PublishedNames;
-import io.siterecovery.failover.core.group.reachability.PublishedNames.Query;
+import io.siterecovery.failover.core.group.network.DnsRecord;
+import io.siterecovery.failover.core.group.network.PublishedNames;
+import io.siterecovery.failover.core.group.network.PublishedNames.Query;
 import io.siterecovery.failover.core.network.Reachability;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DnsRegistry;

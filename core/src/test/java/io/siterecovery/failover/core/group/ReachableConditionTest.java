@@ -4,8 +4,8 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
-import io.siterecovery.failover.core.group.reachability.ReachableCondition;
+import io.siterecovery.failover.core.group.network.NetworkFeatures;
+import io.siterecovery.failover.core.group.network.ReachableCondition;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.NetworkObservation;
 import io.siterecovery.failover.core.network.Reachability;

@@ -2,8 +2,8 @@ package io.siterecovery.failover.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.status.AutomaticResponse.Result;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.siterecovery.simulator.mutant;
 
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.Effect;
 import io.siterecovery.failover.core.failover.FailoverRequest;
@@ -14,13 +13,14 @@ import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.group.GroupDecision;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupObservation;
-import io.siterecovery.failover.core.group.power.BootRelease;
+import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunObservation;
+import io.siterecovery.failover.core.status.AutomaticResponse;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;

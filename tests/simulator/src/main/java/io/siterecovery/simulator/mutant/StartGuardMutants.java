@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
-import io.siterecovery.failover.core.group.power.BootRelease;
+import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;

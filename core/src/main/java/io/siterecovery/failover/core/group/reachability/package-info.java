@@ -1,5 +1,0 @@
-/** Decides what clients need to reach a group at either site, and whether they can. */
-@NullMarked
-package io.siterecovery.failover.core.group.reachability;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,367 @@
+package io.siterecovery.failover.core.status;
+
+import static io.siterecovery.failover.core.status.FindingLists.firstLine;
+import static io.siterecovery.model.UserText.count;
+import static io.siterecovery.model.UserText.names;
+
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.Availability;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.ConditionType;
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.Finding.Action;
+import io.siterecovery.model.Finding.Subject;
+import io.siterecovery.model.ManualCommand;
+import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import io.siterecovery.model.UserText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The findings about one group. They are stored in its status, where users without access to the
+ * quorum cluster can read them.
+ */
+public final class GroupFindings {
+
+  /** How long a VM that ran at both sites is a warning after its restart. The record stays. */
+  private static final Duration DOUBLE_RUN_WARNING = Duration.ofDays(1);
+
+  private static final Action EXPLAIN = Action.of(Action.EXPLAIN);
+
+  /**
+   * What the status does not say.
+   *
+   * @param unreachable the sites whose objects are not known
+   * @param rebuilding the progress of each disk that a replaced site lacks
+   */
+  public record Context(
+      List<String> sites,
+      Set<String> unreachable,
+      List<String> rebuilding,
+      List<ManualCommand> rebuildCommands,
+      Instant now) {}
+
+  private final ReportedGroup group;
+  private final Context context;
+  private final @Nullable List<Condition> conditions;
+  private final List<Finding> found = new ArrayList<>();
+
+  private GroupFindings(ReportedGroup group, Context context) {
+    this.group = group;
+    this.context = context;
+    this.conditions = group.status().conditions();
+  }
+
+  public static List<Finding> of(
+      ReportedGroup group, Context context, @Nullable List<Finding> stored) {
+    GroupFindings findings = new GroupFindings(group, context);
+    findings.evaluate();
+    return FindingLists.ordered(findings.found, stored, context.now());
+  }
+
+  /** For an object that does not define a group. */
+  public static Finding invalid(GroupId group, String why) {
+    return FindingType.VALIDATION_FAILED
+        .raise(Subject.group(group.namespace(), group.name()), group + ": Validation failed")
+        .withDetails(firstLine(why));
+  }
+
+  private void evaluate() {
+    String owned = ConditionType.OWNED.reasonIn(conditions);
+    if (owned.equals("Moving")
+        || ConditionType.READY_FOR_FAILOVER.reasonIn(conditions).equals("InOperation")) {
+      found.add(raise(FindingType.IN_OPERATION, "a failover or a repair is in progress"));
+      return;
+    }
+    ifProblem(ConditionType.VALIDATION_FAILED, FindingType.VALIDATION_FAILED, "Validation failed");
+    String active = group.status().activeCluster();
+    if (owned.equals("Frozen")) {
+      found.add(
+          raise(
+                  FindingType.FROZEN,
+                  "not managed, because its VMs were started without the control plane, or the quorum cluster was restored")
+              .withAction(Action.of(Action.UNFREEZE)));
+    } else if (owned.equals("LeftBetween")) {
+      found.add(
+          raise(FindingType.LEFT_BETWEEN, "its VMs are down, because a failover was interrupted")
+              .withAction(EXPLAIN));
+    } else if (active != null) {
+      evaluateAt(active, context.sites().get(context.sites().getFirst().equals(active) ? 1 : 0));
+    } else if (found.isEmpty()) {
+      ifProblem(
+          ConditionType.OWNED,
+          FindingType.UNCLAIMED,
+          "not protected yet, because it has no active site");
+    }
+  }
+
+  private void evaluateAt(String active, String standby) {
+    context.sites().stream()
+        .filter(context.unreachable()::contains)
+        .findFirst()
+        .ifPresent(
+            site ->
+                found.add(
+                    raise(
+                            FindingType.NOT_ANSWERING,
+                            "the control plane cannot read " + site,
+                            ConditionType.READY_FOR_FAILOVER)
+                        .withAction(EXPLAIN)));
+    if (context.unreachable().contains(active)) {
+      notRecoverable();
+      return;
+    }
+    availability(active, standby);
+    notRecovered(active);
+    splitBrain(active);
+    replication(standby);
+    readiness(standby);
+    upkeep();
+    if (!active.equals(context.sites().getFirst())) {
+      found.add(raise(FindingType.FAILBACK_PENDING, "failed over to " + active));
+    }
+  }
+
+  private void availability(String active, String standby) {
+    // Only then does the standby site have all writes, and no failover can lose any.
+    boolean canFailOver =
+        context.unreachable().isEmpty()
+            && group.isInSync()
+            && ConditionType.READY_FOR_EMERGENCY.problemIn(conditions).isEmpty();
+    ofVms(
+            FindingType.CANNOT_WRITE,
+            "cannot write on " + active,
+            vm -> vm.availability() == Availability.CANNOT_WRITE)
+        .map(
+            finding ->
+                finding.withAction(
+                    canFailOver ? Action.emergencyTo(Action.FAIL_OVER, standby, false) : EXPLAIN))
+        .ifPresent(found::add);
+    ofVms(
+            FindingType.NOT_RUNNING,
+            "not running on " + active,
+            vm -> vm.availability() == Availability.DOWN && !ReportedGroup.isNotRecovered(vm))
+        .ifPresent(found::add);
+    ofVms(
+            FindingType.STATE_UNKNOWN,
+            "not confirmed as running by a node agent",
+            vm -> vm.availability() == Availability.UNKNOWN)
+        .ifPresent(found::add);
+  }
+
+  private void notRecovered(String active) {
+    ofVms(
+            FindingType.NOT_RECOVERABLE,
+            "cannot be recovered",
+            vm -> ReportedGroup.isNotRecovered(vm) && !group.canStart(vm))
+        .ifPresent(found::add);
+    // If the group is failed over, the failback starts these VMs too.
+    boolean canStart = group.isReady() && active.equals(context.sites().getFirst());
+    ofVms(
+            FindingType.LEFT_BEHIND,
+            "not recovered, and stopped at both sites",
+            vm -> ReportedGroup.isNotRecovered(vm) && group.canStart(vm))
+        .map(finding -> finding.withAction(canStart ? Action.to(Action.FAIL_OVER, active) : null))
+        .ifPresent(found::add);
+  }
+
+  private void splitBrain(String active) {
+    String repair = ConditionType.REPROTECTING.reasonIn(conditions);
+    if (group.hasDiverged()) {
+      found.add(
+          raise(
+                  FindingType.SPLIT_BRAIN_SUSPECTED,
+                  "Split brain: both sites have written different data",
+                  ConditionType.SPLIT_BRAIN_SUSPECTED)
+              .withAction(
+                  context.unreachable().isEmpty() ? Action.to(Action.REPAIR, active) : null));
+      return;
+    }
+    ifProblem(
+        ConditionType.SPLIT_BRAIN_SUSPECTED,
+        FindingType.SPLIT_BRAIN_SUSPECTED,
+        "Split brain: VMs have run at both sites");
+    if (repair.equals("StandAlone")) {
+      found.add(
+          raise(
+              FindingType.STAND_ALONE,
+              "its replicas have stopped connecting",
+              ConditionType.REPROTECTING));
+    } else if (repair.equals("ReplicasDiffer")) {
+      found.add(
+          raise(
+              FindingType.REPLICAS_DIFFER,
+              "its replicas differ, and either copy may be corrupt",
+              ConditionType.REPROTECTING));
+    }
+    ofVms(
+            FindingType.RAN_AT_BOTH_SITES,
+            "ran at both sites within the last day, and may have damaged file systems",
+            vm ->
+                vm.ranAtBothSites() != null
+                    && vm.ranAtBothSites().restarted()
+                    && vm.ranAtBothSites().at().plus(DOUBLE_RUN_WARNING).isAfter(context.now()))
+        .ifPresent(found::add);
+  }
+
+  private void replication(String standby) {
+    if (!group.hasDiverged()
+        && "Degraded".equals(group.status().replicationHealth())
+        && !group.isInSync()) {
+      found.add(raise(FindingType.NO_SECOND_REPLICA, standby + " has no up-to-date replica"));
+    }
+    ConditionType.REPLICAS_REBUILT
+        .in(conditions)
+        .ifPresent(
+            _ ->
+                found.add(
+                    raise(FindingType.REPLICAS_REBUILT, "the new cluster lacks replicas")
+                        .withDetails(
+                            context.rebuilding().stream()
+                                .map(disk -> group.id() + ": " + disk)
+                                .toList())
+                        .withAction(
+                            context.rebuildCommands().isEmpty()
+                                ? null
+                                : Action.run(context.rebuildCommands()))));
+  }
+
+  /** A group that cannot fail over for a cause found above gets no second finding for it. */
+  private void readiness(String standby) {
+    if (isUnexplained()) {
+      notRecoverable();
+    }
+    notReady(ConditionType.READY_FOR_FAILOVER, "a planned failover");
+    notReady(ConditionType.READY_FOR_EMERGENCY, "an emergency failover");
+    if (group.vms().noneMatch(vm -> vm.availability() == Availability.CANNOT_WRITE)) {
+      ifProblem(
+          ConditionType.TOLERATES_STANDBY_LOSS,
+          FindingType.PRODUCTION_FREEZES,
+          "its VMs would freeze if %s or the link to it failed".formatted(standby));
+    }
+    if (ConditionType.READY_FOR_EMERGENCY.reasonIn(conditions).equals("ConfirmationNeeded")) {
+      found.add(
+          raise(
+              FindingType.CONFIRMATION_NEEDED,
+              "after a site loss, it can be recovered only once you confirm that the site is off"));
+    }
+  }
+
+  private boolean isUnexplained() {
+    return context.unreachable().isEmpty() && FindingLists.blocker(found).isEmpty();
+  }
+
+  private void notRecoverable() {
+    if (ConditionType.READY_FOR_EMERGENCY.reasonIn(conditions).equals("NotRecoverable")) {
+      Finding finding =
+          raise(
+              FindingType.NOT_RECOVERABLE,
+              "not all of its VMs can be recovered at the other site",
+              ConditionType.READY_FOR_EMERGENCY);
+      found.add(
+          finding.withDetails(
+              Stream.concat(
+                      finding.details().stream(),
+                      group
+                          .vms()
+                          .flatMap(ReportedGroup::unusableDisks)
+                          .filter(_ -> !context.unreachable().isEmpty())
+                          .limit(UserText.MAX_NAMED))
+                  .toList()));
+    }
+  }
+
+  private void notReady(ConditionType type, String operation) {
+    type.in(conditions)
+        .filter(ready -> !ready.status().equals("True") && isUnexplained())
+        .ifPresent(
+            ready ->
+                found.add(
+                    Finding.of(
+                            Finding.WARNING,
+                            ready.reason(),
+                            group.subject(),
+                            group.id() + " is not ready for " + operation)
+                        .withDetails(firstLine(ready.message()))));
+  }
+
+  private void upkeep() {
+    if (group.vms().anyMatch(vm -> vm.availability() == Availability.RUNNING)) {
+      ifProblem(
+          ConditionType.REACHABLE, FindingType.NOT_REACHABLE, "clients may not reach its VMs");
+    }
+    ifProblem(
+        ConditionType.POWER_CONTESTED,
+        FindingType.POWER_CONTESTED,
+        "another tool keeps starting or stopping its VMs");
+    ifProblem(
+        ConditionType.MIGRATED_AWAY,
+        FindingType.MIGRATED_AWAY,
+        "a VM was migrated to another cluster");
+    if (isUnexplained()) {
+      ifProblem(
+          ConditionType.SYNCED,
+          FindingType.DRIFTED,
+          "some of its resources differ at the standby site");
+    }
+    if (Set.of("", "NeverTested").contains(ConditionType.TESTED.reasonIn(conditions))) {
+      found.add(raise(FindingType.NEVER_TESTED, "no test failover has run yet"));
+    } else {
+      ifProblem(
+          ConditionType.TESTED,
+          FindingType.NOT_TESTED,
+          "its last test failover failed, or is overdue");
+    }
+  }
+
+  private Optional<Finding> ofVms(
+      FindingType type, String predicate, Predicate<MemberStatus> which) {
+    List<MemberStatus> vms = group.vms().filter(which).toList();
+    if (vms.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        raise(
+                type,
+                "%d of %s %s: %s"
+                    .formatted(
+                        vms.size(),
+                        count(group.vms().count(), "VM"),
+                        predicate,
+                        names(vms, MemberStatus::name)))
+            .withSubjects(
+                vms.stream().map(vm -> Subject.vm(group.id().namespace(), vm.name())).toList())
+            .withDetails(
+                vms.stream().limit(UserText.MAX_NAMED).map(GroupFindings::described).toList()));
+  }
+
+  private static String described(MemberStatus vm) {
+    if (vm.reason() != null) {
+      return vm.name() + ": " + String.join("", firstLine(vm.reason()));
+    }
+    return vm.availability() == Availability.DOWN
+        ? vm.name() + " is " + vm.state().toLowerCase(Locale.ROOT)
+        : "";
+  }
+
+  private void ifProblem(ConditionType condition, FindingType type, String text) {
+    condition.problemIn(conditions).ifPresent(_ -> found.add(raise(type, text, condition)));
+  }
+
+  private Finding raise(FindingType type, String text, ConditionType cause) {
+    return raise(type, text)
+        .withDetails(firstLine(cause.in(conditions).map(Condition::message).orElse("")));
+  }
+
+  private Finding raise(FindingType type, String text) {
+    return type.raise(group.subject(), group.id() + ": " + text);
+  }
+}

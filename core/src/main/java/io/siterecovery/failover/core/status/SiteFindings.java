@@ -1,0 +1,179 @@
+package io.siterecovery.failover.core.status;
+
+import static io.siterecovery.failover.core.status.FindingLists.firstLine;
+import static io.siterecovery.failover.core.status.FindingLists.items;
+import static io.siterecovery.model.UserText.count;
+import static io.siterecovery.model.UserText.names;
+
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.Finding.Action;
+import io.siterecovery.model.Finding.Subject;
+import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.UserText;
+import io.siterecovery.model.ZoneConditions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The findings about the two sites, and the recovery from a lost one. */
+record SiteFindings(DeploymentState state) {
+
+  List<Finding> all() {
+    List<Finding> found = new ArrayList<>();
+    state.sites().forEach(site -> credential(site).or(() -> health(site)).ifPresent(found::add));
+    // This has no action, because most sites return and a replacement cannot be undone.
+    state
+        .lostSite()
+        .ifPresent(
+            site ->
+                found.add(
+                    FindingType.LOST_FOR_GOOD.raise(
+                        Subject.site(site),
+                        "If %s is permanently lost, recover its VMs first, then replace the site"
+                            .formatted(site))));
+    List<SiteStatus> warned =
+        items(state.zone().sites()).filter(site -> site.warnings() != null).toList();
+    if (!warned.isEmpty()) {
+      found.add(
+          FindingType.SITE_WARNING
+              .raise(null, "Check the warnings about " + names(warned, SiteStatus::name))
+              .withSubjects(warned.stream().map(site -> Subject.site(site.name())).toList())
+              .withDetails(
+                  warned.stream().flatMap(site -> items(site.warnings())).distinct().toList()));
+    }
+    return found;
+  }
+
+  private Optional<Finding> credential(String site) {
+    int index = state.sites().indexOf(site);
+    return items(state.zone().conditions())
+        .filter(one -> one.type().equals(ZoneConditions.CREDENTIALS.get(index)))
+        .findFirst()
+        .map(
+            rejected ->
+                FindingType.CREDENTIAL_REJECTED
+                    .raise(
+                        Subject.site(site), site + " rejects the credential of the control plane")
+                    .withDetails(firstLine(rejected.message()))
+                    .withAction(
+                        Action.named(Action.REPLACE_CREDENTIAL, index == 0 ? "primary" : "dr")));
+  }
+
+  private Optional<Finding> health(String name) {
+    SiteStatus site =
+        items(state.zone().sites()).filter(one -> one.name().equals(name)).findFirst().orElse(null);
+    Subject subject = Subject.site(name);
+    if (site == null) {
+      return Optional.of(FindingType.CHECKING.raise(subject, "Checking " + name));
+    }
+    SiteHealth health = SiteHealth.parse(site.verdict());
+    if (health == SiteHealth.HEALTHY) {
+      return Optional.empty();
+    }
+    List<String> checks = List.of(items(site.witnesses()).collect(Collectors.joining("; ")));
+    if (Boolean.TRUE.equals(site.checking())) {
+      return Optional.of(
+          FindingType.CHECKING
+              .raise(subject, name + " has stopped answering. Checking whether it is down")
+              .withDetails(checks));
+    }
+    if (health == SiteHealth.LINK_DOWN) {
+      // It is about neither site, so the reports of both make one finding.
+      return Optional.of(
+          FindingType.LINK_DOWN
+              .raise(null, "The replication link is down")
+              .withSince(site.since())
+              .withSubjects(state.sites().stream().map(Subject::site).toList())
+              .withAction(Action.of(Action.EXPLAIN)));
+    }
+    String sentence = health.describe(name);
+    Finding finding =
+        health == SiteHealth.SITE_DOWN
+            ? lost(name, checks)
+            : FindingType.of(health.value())
+                .raise(subject, Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1))
+                .withDetails(checks)
+                .withAction(Action.of(Action.EXPLAIN));
+    return Optional.of(finding.withSince(site.since()));
+  }
+
+  private Finding lost(String site, List<String> checks) {
+    List<ReportedGroup> stranded =
+        state.groups().stream().filter(group -> !group.strandedAt(site).isEmpty()).toList();
+    if (stranded.isEmpty()) {
+      return FindingType.SITE_DOWN
+          .raise(
+              Subject.site(site),
+              site
+                  + " is down."
+                  + (state.complete() ? " No groups need to be recovered from it." : ""))
+          .withDetails(checks);
+    }
+    List<Subject> vms =
+        stranded.stream()
+            .flatMap(
+                group ->
+                    group.strandedAt(site).stream()
+                        .map(vm -> Subject.vm(group.id().namespace(), vm.name())))
+            .toList();
+    return FindingType.SITE_DOWN
+        .raise(
+            Subject.site(site),
+            "%s is down. Not recovered: %s in %s: %s"
+                .formatted(
+                    site, count(vms.size(), "VM"), count(stranded.size(), "group"), ids(stranded)))
+        .withSubjects(vms)
+        .withDetails(Stream.concat(checks.stream(), plans(stranded)).toList())
+        .withAction(recovery(site, stranded));
+  }
+
+  private static Stream<String> plans(List<ReportedGroup> stranded) {
+    Map<String, List<ReportedGroup>> byPlan = new TreeMap<>();
+    for (ReportedGroup group : stranded) {
+      Optional.ofNullable(group.status().planStage())
+          .ifPresent(
+              stage -> byPlan.computeIfAbsent(stage.plan(), _ -> new ArrayList<>()).add(group));
+    }
+    return byPlan.entrySet().stream()
+        .limit(UserText.MAX_NAMED)
+        .map(plan -> "Plan %s recovers %s".formatted(plan.getKey(), ids(plan.getValue())));
+  }
+
+  /**
+   * A run that has committed needs no source, and its own finding gives the next step for its
+   * groups.
+   */
+  private @Nullable Action recovery(String lost, List<ReportedGroup> stranded) {
+    Set<String> inRuns =
+        state.runs().stream()
+            .filter(
+                run ->
+                    run.status().committedAt() != null
+                        && run.status().failure() == null
+                        && lost.equals(run.status().sourceCluster()))
+            .flatMap(run -> run.pendingGroups().stream())
+            .collect(Collectors.toSet());
+    List<ReportedGroup> recoverable =
+        stranded.stream()
+            .filter(group -> !inRuns.contains(group.id().toString()))
+            .filter(group -> group.strandedAt(lost).stream().anyMatch(group::canStart))
+            .toList();
+    String survivor = state.sites().get(1 - state.sites().indexOf(lost));
+    return recoverable.isEmpty()
+        ? null
+        : Action.emergencyTo(
+            Action.RECOVER_SITE,
+            survivor,
+            !recoverable.stream().allMatch(ReportedGroup::recoversUnattended));
+  }
+
+  private static String ids(List<ReportedGroup> groups) {
+    return names(groups, group -> group.id().toString());
+  }
+}

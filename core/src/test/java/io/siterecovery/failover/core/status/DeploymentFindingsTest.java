@@ -1,0 +1,289 @@
+package io.siterecovery.failover.core.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.ManualCommand;
+import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ZoneConditions;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DeploymentFindingsTest {
+
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  private static final List<String> SITES = List.of("east", "west");
+
+  private final ObjectNode zone = ResourceJson.mapper().createObjectNode();
+  private final Map<String, ObjectNode> groups = new TreeMap<>();
+  private final Map<String, String> verdicts = new HashMap<>();
+  private final List<DeploymentState.OpenRun> runs = new ArrayList<>();
+  private final List<DeploymentState.OpenFailover> failovers = new ArrayList<>();
+  private final ObjectNode web = group("web");
+  private Instant now = START;
+
+  @Test
+  void a_ready_group_and_a_vm_that_is_stopped_on_purpose_are_no_findings() {
+    assertThat(findings()).isEmpty();
+    vm(web).put("state", "Stopped").put("availability", "Stopped");
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void a_vm_that_never_started_is_not_running() {
+    vm(web).put("state", "Starting").put("availability", "Down");
+    assertThat(reasons()).containsExactly("NotRunning");
+    assertThat(findings().getFirst().details()).containsExactly("vm is starting");
+  }
+
+  @Test
+  void vms_that_cannot_write_come_first_and_fail_over_only_with_all_their_data() {
+    verdicts.put("east", "LinkDown");
+    vm(web).put("availability", "CannotWrite");
+    set(web, "ReadyForFailover", "False", "ReplicationNotHealthy");
+    assertThat(reasons()).containsExactly("CannotWrite FailOver", "LinkDown Explain");
+    web.put("syncState", "Unknown");
+    assertThat(reasons()).startsWith("CannotWrite Explain");
+  }
+
+  @Test
+  void an_outage_of_kafka_replaces_everything() {
+    vm(web).put("availability", "Down");
+    verdicts.put("east", "Unknown");
+    set(zone, ZoneConditions.KAFKA, "False", ZoneConditions.UNREACHABLE);
+    assertThat(reasons()).containsExactly("KafkaUnavailable Explain");
+    set(zone, ZoneConditions.KAFKA, "False", ZoneConditions.RECONNECTING);
+    assertThat(findings().getFirst().message())
+        .startsWith("Kafka is back")
+        .doesNotContain("restored");
+  }
+
+  @Test
+  void a_lost_site_has_one_next_step_which_confirms_only_if_a_group_needs_it() {
+    verdicts.put("west", "SiteDown");
+    web.put("activeCluster", "west");
+    assertThat(reasons()).containsExactly("SiteDown RecoverSite", "LostForGood");
+    assertThat(findings().getFirst().action())
+        .isEqualTo(Finding.Action.emergencyTo("RecoverSite", "east", false));
+    vm(group("db")).put("state", "LeftBehind").put("availability", "Down");
+    assertThat(findings().getFirst().message())
+        .isEqualTo("west is down. Not recovered: 2 VMs in 2 groups: shop/db, shop/web");
+    assertThat(findings().getFirst().action())
+        .isEqualTo(Finding.Action.emergencyTo("RecoverSite", "east", true));
+  }
+
+  @Test
+  void no_recovery_is_offered_for_unusable_disks_or_if_only_the_api_server_is_down() {
+    verdicts.put("east", "ApiOnlyDown");
+    assertThat(reasons()).containsExactly("ApiOnlyDown Explain");
+    verdicts.put("east", "SiteDown");
+    vm(web).putArray("volumes").addObject().put("pvc", "disk").put("localDisk", "Inconsistent");
+    set(web, "ReadyForEmergency", "False", "NotRecoverable");
+    assertThat(reasons()).containsExactly("SiteDown", "NotRecoverable", "LostForGood");
+  }
+
+  @Test
+  void a_waiting_run_leads_with_its_outage_and_gives_the_only_next_step() throws IOException {
+    group("db").put("activeCluster", "west");
+    set(web, "Owned", "False", "Moving");
+    vm(web).put("availability", "Down");
+    runs.add(
+        new DeploymentState.OpenRun(
+            "shop-1",
+            "shop",
+            ResourceJson.mapper()
+                .readValue(
+                    """
+                    {"phase": "Waiting", "sourceCluster": "east",
+                     "outageSince": "2025-12-31T23:50:00Z", "committedAt": "2025-12-31T23:51:00Z",
+                     "steps": [{"name": "shop/web", "state": "Held", "attempt": 1}],
+                     "awaited": [{"step": "dba", "attempt": 1, "actions": ["Approve"], "approvers": ["admin"]}]}
+                    """,
+                    RecoveryRunStatus.class)));
+    assertThat(reasons()).containsExactly("RunWaiting Approve");
+    assertThat(findings().getFirst().message())
+        .isEqualTo("1 VM is down. Run shop-1 of plan shop is waiting for the approval of admin");
+    assertThat(findings().getFirst().since()).isEqualTo(START.minusSeconds(600));
+    verdicts.put("east", "SiteDown");
+    assertThat(reasons()).containsExactly("SiteDown", "RunWaiting Approve", "LostForGood");
+  }
+
+  @Test
+  void a_split_brain_is_repaired_before_the_failback() {
+    web.put("activeCluster", "west");
+    assertThat(reasons()).containsExactly("FailbackPending FailBack");
+    set(group("db").put("activeCluster", "west"), "SplitBrainSuspected", "True", "Diverged");
+    assertThat(reasons()).containsExactly("SplitBrainSuspected Repair", "FailbackPending");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Reachable, False, NoEndpoints, NotReachable, false",
+    "Reprotecting, False, ReplicasDiffer, ReplicasDiffer, true",
+    "SplitBrainSuspected, True, RanAtBothSites, SplitBrainSuspected, true",
+    "ValidationFailed, True, InvalidConfiguration, ValidationFailed, true",
+    "ReadyForFailover, False, NoFitNode, NoFitNode, true",
+    "ReadyForEmergency, Unknown, NotReported, NotReported, true",
+    "ToleratesStandbyLoss, False, ProductionFreezes, ProductionFreezes, false",
+    "Owned, Unknown, Frozen, Frozen Unfreeze, true"
+  })
+  void a_problem_of_a_group_is_one_finding(
+      String type, String status, String reason, String expected, boolean blocksPlans) {
+    set(web, type, status, reason);
+    assertThat(reasons()).containsExactly(expected);
+    assertThat(FindingLists.blocker(findings()).isPresent()).isEqualTo(blocksPlans);
+  }
+
+  @Test
+  void the_recovery_point_is_missed_once_the_objective_has_passed() {
+    web.put("syncState", "OutOfSync")
+        .put("replicationHealth", "Degraded")
+        .putObject("dataAtRisk")
+        .put("bytes", 4096)
+        .put("since", START.toString());
+    now = START.plusSeconds(300);
+    assertThat(reasons()).containsExactly("NoSecondReplica");
+    now = START.plusSeconds(301);
+    assertThat(reasons()).containsExactly("RecoveryPointMissed Explain", "NoSecondReplica");
+  }
+
+  @Test
+  void hundreds_of_groups_hide_no_other_finding() {
+    for (int n = 0; n < 300; n++) {
+      vm(group("g" + n)).put("availability", "Down");
+      ObjectNode status = ResourceJson.mapper().createObjectNode();
+      status
+          .putArray("manualCommands")
+          .add(ResourceJson.write(new ManualCommand("n1", "drbdadm down r" + n)));
+      failovers.add(
+          new DeploymentState.OpenFailover(
+              "f" + n,
+              new GroupId("other", "g" + n),
+              false,
+              ResourceJson.read("status", status, FailoverStatus.class)));
+    }
+    set(web, "Reachable", "False", "NoEndpoints");
+    assertThat(reasons())
+        .hasSize(14)
+        .startsWith("AwaitingOperator RunCommands")
+        .contains("NotReachable");
+    assertThat(Objects.requireNonNull(findings().getFirst().action()).commands()).hasSize(300);
+    assertThat(findings().get(6).count()).isEqualTo(295);
+  }
+
+  @Test
+  void a_finding_keeps_its_time_and_is_announced_when_it_begins_and_ends() {
+    vm(web).put("availability", "Down").put("reason", "x".repeat(5000));
+    List<Finding> first = findings();
+    now = START.plusSeconds(9);
+    vm(web).put("reason", "another detail");
+    assertThat(first.getFirst().details().getFirst()).hasSize(1024);
+    assertThat(FindingLists.changes(null, first))
+        .extracting(FindingLists.Change::type)
+        .containsExactly("Raised");
+    assertThat(FindingLists.changes(first, findings())).isEmpty();
+    vm(web).put("availability", "Running");
+    assertThat(FindingLists.changes(first, findings()))
+        .extracting(FindingLists.Change::type)
+        .containsExactly("Resolved");
+  }
+
+  /** Each reason with the type of its action. */
+  private List<String> reasons() {
+    return findings().stream()
+        .map(one -> one.reason() + (one.action() == null ? "" : " " + one.action().type()))
+        .toList();
+  }
+
+  private List<Finding> findings() {
+    ArrayNode sites = zone.putArray("sites");
+    SITES.forEach(
+        site ->
+            sites
+                .addObject()
+                .put("name", site)
+                .put("verdict", verdicts.getOrDefault(site, "Healthy")));
+    return DeploymentFindings.of(
+        new DeploymentState(
+            SITES,
+            ResourceJson.read("status", zone, ProtectionZoneStatus.class),
+            true,
+            true,
+            groups.entrySet().stream().map(one -> stored(one.getKey(), one.getValue())).toList(),
+            failovers,
+            runs,
+            Map.of(),
+            List.of(),
+            Optional.empty(),
+            now));
+  }
+
+  private ReportedGroup stored(String name, ObjectNode json) {
+    GroupId id = new GroupId("shop", name);
+    ProtectionGroupStatus status = ResourceJson.read("status", json, ProtectionGroupStatus.class);
+    Set<String> unreachable =
+        SITES.stream()
+            .filter(
+                site -> Set.of("SiteDown", "ApiOnlyDown").contains(verdicts.getOrDefault(site, "")))
+            .collect(Collectors.toSet());
+    List<Finding> found =
+        GroupFindings.of(
+            new ReportedGroup(id, status, null),
+            new GroupFindings.Context(SITES, unreachable, List.of(), List.of(), now),
+            status.findings());
+    json.set("findings", ResourceJson.mapper().valueToTree(found));
+    return new ReportedGroup(id, status.withFindings(found), 300);
+  }
+
+  private ObjectNode group(String name) {
+    ObjectNode status =
+        ResourceJson.mapper()
+            .createObjectNode()
+            .put("activeCluster", "east")
+            .put("syncState", "InSync");
+    status
+        .putArray("virtualMachines")
+        .addObject()
+        .put("name", "vm")
+        .put("state", "Running")
+        .put("availability", "Running");
+    set(status, "ReadyForFailover", "True", "Ready");
+    set(status, "ReadyForEmergency", "True", "Unattended");
+    set(status, "Tested", "True", "Proven");
+    groups.put(name, status);
+    return status;
+  }
+
+  private static ObjectNode vm(ObjectNode group) {
+    return (ObjectNode) group.at("/virtualMachines/0");
+  }
+
+  /** The first condition of a type counts. */
+  private static void set(ObjectNode status, String type, String value, String reason) {
+    status
+        .withArray("conditions")
+        .insert(
+            0,
+            ResourceJson.write(new Condition(type, value, reason, "why\nNext: more", START, null)));
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Keeps the way from clients to a group open: watches its network resources, switches its DNS
- * names, and deletes unused copies.
- */
-@NullMarked
-package io.siterecovery.failover.reachability;
-
-import org.jspecify.annotations.NullMarked;

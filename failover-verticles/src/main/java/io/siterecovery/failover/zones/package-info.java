@@ -1,5 +1,0 @@
-/** ProtectionZones: reports the health of both sites, and starts automatic failovers. */
-@NullMarked
-package io.siterecovery.failover.zones;
-
-import org.jspecify.annotations.NullMarked;
