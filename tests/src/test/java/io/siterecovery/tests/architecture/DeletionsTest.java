@@ -2,98 +2,118 @@ package io.siterecovery.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.siterecovery.failover.core.deletion.DeletionReason;
-import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.tests.architecture.DeleteCalls.Call;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** No code deletes anything unless docs/safety.md holds it against the rule. */
-@AnalyzeClasses(
-    packages = {
-      "io.siterecovery.failover",
-      "io.siterecovery.watchers",
-      "io.siterecovery.tenants",
-      "io.siterecovery.sitemanager",
-      "io.siterecovery.agent",
-      "io.siterecovery.pgctl"
-    },
-    importOptions = WithoutTests.class)
+/** Checks that the tables in docs/safety.md list all code that deletes, and nothing else. */
+@AnalyzeClasses(packages = "io.siterecovery", importOptions = WithoutTests.class)
 class DeletionsTest {
 
-  private static final Path PAGE = Path.of("../docs/safety.md");
+  private static final Path ROOT = Path.of("..");
+  private static final Path PAGE = ROOT.resolve("docs/safety.md");
+  private static final String SECTION = "\n## Deleting and overwriting\n";
+  private static final String REASON = "[A-Z_]+";
 
-  /** Clients of Kubernetes, Kafka, LINSTOR and the onboarding API, besides KubernetesApi. */
-  private static final Set<String> CLIENTS =
-      Set.of("Deletions", "ResourceHandle", "Quorum", "ApiServer", "Admin", "LinstorApi");
+  /** Every package but those of the test tools, so that a new module is searched at once. */
+  private static final String PRODUCT = "(?!sandbox|simulator|tests)\\w+";
 
   @ArchTest
-  static void the_control_plane_deletes_in_one_place(JavaClasses all) {
-    assertThat(
-            all.stream()
-                .filter(
-                    type -> type.getPackageName().matches("io.siterecovery.(failover|watchers).*"))
-                .flatMap(type -> type.getAccessesFromSelf().stream())
-                .filter(
-                    call ->
-                        deletes(call) && call.getTargetOwner().isAssignableTo(KubernetesApi.class))
-                .map(call -> caller(call) + "." + call.getName()))
-        .containsOnly("Deletions.delete", "Deletions.deleteUnchanged", "Deletions.endPod");
-  }
-
-  /** Each of these classes records what it deletes with DeletionEvents. */
-  @ArchTest
-  static void the_tenant_manager_deletes_only_where_it_writes_events(JavaClasses all) {
-    assertThat(
-            all.stream()
-                .filter(type -> type.getPackageName().startsWith("io.siterecovery.tenants"))
-                .flatMap(type -> type.getAccessesFromSelf().stream())
-                .filter(call -> deletes(call) && isClient(call.getTargetOwner()))
-                .filter(call -> !call.getTargetOwner().getSimpleName().equals("Quorum"))
-                .map(DeletionsTest::caller))
-        .containsOnly("Quorum", "SiteLeftovers", "KafkaAccess");
+  static void the_tables_list_exactly_the_classes_that_delete(JavaClasses all) throws IOException {
+    // Two classes of one name stay two elements, so that neither can hide behind the other.
+    List<String> deleting =
+        callsIn(all, PRODUCT)
+            .map(Call::type)
+            .distinct()
+            .map(JavaClass::getSimpleName)
+            .filter(name -> !DeleteCalls.CLIENTS.contains(name))
+            .toList();
+    assertThat(documented().filter(name -> !name.matches(REASON)))
+        .as("the classes in %s", PAGE)
+        .containsExactlyInAnyOrderElementsOf(deleting);
   }
 
   @ArchTest
-  static void each_class_that_deletes_and_each_reason_is_documented(JavaClasses all)
-      throws IOException {
-    Set<String> names =
-        all.stream()
-            .flatMap(type -> type.getAccessesFromSelf().stream())
-            .filter(call -> deletes(call) && isClient(call.getTargetOwner()))
-            .map(DeletionsTest::caller)
-            .collect(Collectors.toCollection(TreeSet::new));
-    assertThat(names)
-        .contains(
-            "MemberRemovalEffects", "Removals", "KafkaAccess", "FenceOverride", "LinstorDisks");
-    for (DeletionReason reason : DeletionReason.values()) {
-      names.add(reason.name());
-    }
+  static void the_tables_list_exactly_the_deletion_reasons(JavaClasses all) throws IOException {
+    assertThat(documented().filter(name -> name.matches(REASON)))
+        .as("the reasons in %s", PAGE)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(DeletionReason.values()).map(DeletionReason::name).toList());
+  }
 
-    String page = Files.readString(PAGE);
-    assertThat(names)
-        .filteredOn(name -> !page.contains("`" + name + "`"))
-        .as("missing in %s", PAGE)
+  /** A client's callers are found by the method's name. */
+  @ArchTest
+  static void a_client_deletes_only_in_methods_that_say_so(JavaClasses all) {
+    assertThat(callsIn(all, PRODUCT))
+        .filteredOn(call -> DeleteCalls.CLIENTS.contains(call.caller()))
+        .isNotEmpty()
+        .allSatisfy(call -> assertThat(call.method()).matches(DeleteCalls.DELETING_METHOD));
+  }
+
+  @ArchTest
+  static void every_product_module_is_searched(JavaClasses all) throws IOException {
+    List<Path> sources =
+        matches("<module>(.+?)</module>", Files.readString(ROOT.resolve("pom.xml")))
+            .filter(module -> !module.matches("sandbox|tests(/.*)?"))
+            .map(module -> ROOT.resolve(module).resolve("src/main/java"))
+            .filter(Files::isDirectory)
+            .toList();
+    assertThat(sources)
+        .isNotEmpty()
+        .filteredOn(folder -> all.stream().noneMatch(type -> isDeclaredIn(folder, type)))
+        .as("modules that are not on the class path of this test")
         .isEmpty();
   }
 
-  private static boolean deletes(JavaAccess<?> call) {
-    return call.getName().matches("delete([A-Z].*)?|endPod");
+  /** Deletions writes the Event. LinstorApi deletes no Kubernetes objects. */
+  @ArchTest
+  static void the_control_plane_deletes_only_through_Deletions(JavaClasses all) {
+    assertThat(callsIn(all, "failover|watchers"))
+        .filteredOn(call -> !call.through().matches("Deletions|ResourceHandle|LinstorApi"))
+        .extracting(Call::caller)
+        .containsOnly("Deletions", "LinstorApi");
   }
 
-  private static boolean isClient(JavaClass type) {
-    return type.isAssignableTo(KubernetesApi.class) || CLIENTS.contains(type.getSimpleName());
+  /** Each records what it deletes with DeletionEvents; KafkaAccess does so for KafkaQuotas. */
+  @ArchTest
+  static void the_tenant_manager_deletes_only_where_it_writes_events(JavaClasses all) {
+    assertThat(callsIn(all, "tenants"))
+        .filteredOn(call -> !call.through().equals("Quorum"))
+        .extracting(Call::caller)
+        .containsOnly("Quorum", "SiteLeftovers", "KafkaAccess", "KafkaUsers", "KafkaQuotas");
   }
 
-  private static String caller(JavaAccess<?> call) {
-    return call.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "");
+  private static Stream<Call> callsIn(JavaClasses all, String packages) {
+    String pattern = "io\\.siterecovery\\.(" + packages + ")\\..*";
+    return all.stream().filter(type -> type.getName().matches(pattern)).flatMap(DeleteCalls::in);
+  }
+
+  /** The names in the last column of the section's tables. */
+  private static Stream<String> documented() throws IOException {
+    String page = Files.readString(PAGE);
+    assertThat(page).contains(SECTION);
+    return page.substring(page.indexOf(SECTION) + SECTION.length())
+        .lines()
+        .takeWhile(line -> !line.startsWith("## "))
+        .flatMap(line -> matches("^\\|.*\\|([^|]+)\\|$", line))
+        .flatMap(cell -> matches("`(.+?)`", cell))
+        .distinct();
+  }
+
+  private static Stream<String> matches(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1));
+  }
+
+  private static boolean isDeclaredIn(Path sources, JavaClass type) {
+    return Files.exists(sources.resolve(type.getName().replace('.', '/') + ".java"));
   }
 }
