@@ -53,11 +53,22 @@ final class Surface {
 
   /** Drops the subcommands and options of test tools that the last release did not promise. */
   void dropNewTestOptions(Surface released) {
-    subjects
-        .keySet()
-        .removeIf(
-            subject ->
-                TEST_TOOL.matcher(subject).lookingAt() && !released.subjects.containsKey(subject));
+    subjects.keySet().removeIf(subject -> isOfTestTool(subject) && !released.has(subject));
+    subjects.forEach(
+        (subject, lines) -> {
+          if (isOfTestTool(subject)) {
+            Set<String> promised = released.subjects.getOrDefault(subject, Set.of());
+            lines.removeIf(line -> !line.startsWith(DEMAND) && !promised.contains(line));
+          }
+        });
+  }
+
+  private static boolean isOfTestTool(String subject) {
+    return TEST_TOOL.matcher(subject).lookingAt();
+  }
+
+  boolean has(String subject) {
+    return subjects.containsKey(subject);
   }
 
   boolean isEmpty() {

@@ -79,4 +79,14 @@ class SurfaceTest {
 
     assertThat(present.write()).isEqualTo("pgctl --new\nsimulate --seed\n");
   }
+
+  @Test
+  void a_release_promises_no_new_subcommand_of_a_test_tool() {
+    Surface present =
+        Surface.read("pgctl\n  subcommand new\nlab\n  subcommand new\n  subcommand old\n");
+
+    present.dropNewTestOptions(Surface.read("pgctl\nlab\n  subcommand old\n"));
+
+    assertThat(present.write()).isEqualTo("lab\n  subcommand old\npgctl\n  subcommand new\n");
+  }
 }
