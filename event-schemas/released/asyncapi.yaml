@@ -78,7 +78,7 @@ channels:
         bindingVersion: "0.5.0"
   operations:
     address: "dr-{deployment}.operations"
-    description: "Operation steps, site status changes, test failover reports and recovery runs."
+    description: "Operation steps, site status changes, findings, test failover reports and recovery runs."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -95,6 +95,8 @@ channels:
         $ref: "#/components/messages/io.siterecovery.recovery-run.decided.v1"
       io.siterecovery.recovery-run.ended.v1:
         $ref: "#/components/messages/io.siterecovery.recovery-run.ended.v1"
+      io.siterecovery.finding.changed.v1:
+        $ref: "#/components/messages/io.siterecovery.finding.changed.v1"
     bindings:
       kafka:
         partitions: 1
@@ -862,6 +864,37 @@ components:
             requestedBy: "prod-operator"
             rtoSeconds: 184
             reportDigest: "sha256:2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"
+    io.siterecovery.finding.changed.v1:
+      name: "io.siterecovery.finding.changed.v1"
+      summary: "A change in the findings of a deployment. The key identifies the finding."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.finding.changed.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.finding.changed.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<reason>[/<site, group, plan or run>]"
+            pattern: "^[^/]+(/[^/]+){0,2}$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            change: "Raised"
+            severity: "Critical"
+            reason: "CannotWrite"
+            since: "2026-12-21T08:20:05Z"
+            subjects:
+              - "VirtualMachine/staging/web-vm-1"
+            count: 1
+            message: "staging/web-tier: 1 of 2 VMs cannot write on cluster1: web-vm-1"
+            action: "FailOver"
+            at: "2026-12-21T08:20:06Z"
     asReceived:
       name: "as received"
       summary: "A record that failed schema validation."
@@ -1063,6 +1096,17 @@ components:
           description: "PersistentVolumeClaims attached as read-only CD-ROMs; absent if there are none"
           items:
             type: "string"
+        replicaAffinity:
+          type: "object"
+          description: "Weights of the nodes that Site Recovery has made the VM prefer at this site, which the digest ignores; absent if there are none"
+          additionalProperties:
+            type: "integer"
+        ownPreferences:
+          type: "boolean"
+          description: "True if the user has given the VM scheduling preferences"
+        managedBy:
+          type: "string"
+          description: "Kind and name of the object that creates and deletes the VM, such as a pool; absent if there is none"
     Need:
       type: "object"
       description: "An object that a VM refers to."
@@ -1112,6 +1156,30 @@ components:
           description: "Required pod affinity rules, as <namespace> <labels>"
           items:
             type: "string"
+        launcher:
+          $ref: "#/components/schemas/PodSize"
+        vcpus:
+          type: "integer"
+          description: "The guest's CPUs; absent if the VM states no memory"
+    PodSize:
+      type: "object"
+      description: "The requests and limits of a launcher pod, which include KubeVirt's overhead."
+      required:
+        - "memory"
+        - "cpu"
+      properties:
+        memory:
+          type: "integer"
+          description: "Requested bytes"
+        cpu:
+          type: "integer"
+          description: "Requested millicores"
+        memoryLimit:
+          type: "integer"
+          description: "In bytes; absent if the pod has none"
+        cpuLimit:
+          type: "integer"
+          description: "In millicores; absent if the pod has none"
     io.siterecovery.virtual-machine-instance.observed.v1:
       title: "io.siterecovery.virtual-machine-instance.observed.v1"
       type: "object"
@@ -1176,6 +1244,8 @@ components:
         node:
           type: "string"
           description: "spec.nodeName; absent until scheduled"
+        size:
+          $ref: "#/components/schemas/PodSize"
     io.siterecovery.persistent-volume-claim.observed.v1:
       title: "io.siterecovery.persistent-volume-claim.observed.v1"
       type: "object"
@@ -1287,6 +1357,9 @@ components:
           description: "status.allocatable: memory in bytes, cpu in millicores, devices as a count"
           additionalProperties:
             type: "integer"
+        bootId:
+          type: "string"
+          description: "status.nodeInfo.bootID; empty until the kubelet reports one"
     io.siterecovery.volume-attachment.observed.v1:
       title: "io.siterecovery.volume-attachment.observed.v1"
       type: "object"
@@ -1622,6 +1695,12 @@ components:
         newer:
           type: "boolean"
           description: "True if that verify or a resync left differences, and this node has the newer blocks"
+        unexplained:
+          type: "boolean"
+          description: "True if the disks may differ for another reason than writes that the peer has missed, such as a corrupt block on either of them"
+        verifiedBytes:
+          type: "integer"
+          description: "How far from the start of the disk interrupted runs of the needed verify have come, in bytes"
     Peer:
       type: "object"
       description: "A connection to a peer node."
@@ -1797,7 +1876,7 @@ components:
           minimum: 0
         stream:
           type: "string"
-          description: "State of the agent's stream: Starting, Following, NoKernelModule, Failing"
+          description: "State of the agent's stream: Starting, Following, NoKernelModule, OldKernelModule, Failing"
         actions:
           type: "string"
           description: "Whether the agent can run DRBD actions; absent for an older agent"
@@ -1805,6 +1884,9 @@ components:
             - "Enabled"
             - "Disabled"
             - "NoAccess"
+        drbdVersion:
+          type: "string"
+          description: "Version of the node's DRBD kernel module; absent if unknown"
     io.siterecovery.operation.step-taken.v1:
       title: "io.siterecovery.operation.step-taken.v1"
       type: "object"
@@ -1867,7 +1949,7 @@ components:
           description: "The site's name in the deployment"
         verdict:
           type: "string"
-          description: "Healthy, ApiOnlyDown, LinkDown, SiteDown, AgentsDown or Unknown"
+          description: "Healthy, ApiOnlyDown, LinkDown, SiteDown, AgentsDown, NoDrbd or Unknown"
         since:
           type: "string"
           format: "date-time"
@@ -2093,6 +2175,51 @@ components:
         reportDigest:
           type: "string"
           description: "SHA-256 digest of what pgctl plan report -o json prints for the run"
+    io.siterecovery.finding.changed.v1:
+      title: "io.siterecovery.finding.changed.v1"
+      type: "object"
+      description: "A change in the findings of a deployment. The key identifies the finding."
+      required:
+        - "change"
+        - "severity"
+        - "reason"
+        - "since"
+        - "subjects"
+        - "count"
+        - "message"
+        - "at"
+      properties:
+        change:
+          type: "string"
+          description: "Raised, Changed or Resolved"
+        severity:
+          type: "string"
+          description: "Critical, Warning or Info"
+        reason:
+          type: "string"
+          description: "The reason, as in the status of the ProtectionZone"
+        since:
+          type: "string"
+          format: "date-time"
+          description: "When the situation began, or was first observed"
+        subjects:
+          type: "array"
+          description: "The first of the affected VMs, groups or sites, as <kind>/[<namespace>/]<name>"
+          items:
+            type: "string"
+        count:
+          type: "integer"
+          description: "The number of subjects, including those that are not listed"
+        message:
+          type: "string"
+          description: "What is the case, for display"
+        action:
+          type: "string"
+          description: "The type of the next step; absent if there is none"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When the change was published"
   securitySchemes:
     reader:
       type: "scramSha512"

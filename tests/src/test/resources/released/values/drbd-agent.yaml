@@ -1,4 +1,4 @@
-# values.schema.json describes each value; README.md has them as a table.
+# See README.md or values.schema.json for a description of each value.
 global:
   imageRegistry: ""
 imagePullSecrets: []
@@ -11,6 +11,7 @@ crds:
 
 controlPlaneAccess:
   create: true
+  network: false
 
 kafka:
   secret: drbd-agent-kafka
@@ -23,8 +24,9 @@ image:
   digest: ""
 
 memory: 128Mi
-cpu: 20m
+cpu: 250m
 ownNodePolicy: IfPresent
+drbdActions: false
 hostNetwork: false
 seLinuxType: ""
 

@@ -1,4 +1,4 @@
-# values.schema.json describes each value; README.md has them as a table.
+# See README.md or values.schema.json for a description of each value.
 global:
   imageRegistry: ""
 imagePullSecrets: []
@@ -13,6 +13,9 @@ oidc:
   clientSecret: ""
   scopes: openid profile email
   caSecret: ""
+  proxy: ""
+
+sites: []
 
 certificateSecret: ""
 image:
@@ -20,8 +23,9 @@ image:
   tag: ""
   digest: ""
 memory: 320Mi
-cpu: 50m
-nodeSelector: {}
+cpu: 100m
+nodeSelector:
+  kubernetes.io/os: linux
 tolerations: []
 
 ingress:
@@ -29,6 +33,7 @@ ingress:
   className: ""
   host: ""
   tlsSecret: ""
+  annotations: {}
 
 networkPolicy:
   enabled: true

@@ -1,4 +1,4 @@
-# values.schema.json describes each value; README.md has them as a table.
+# See README.md or values.schema.json for a description of each value.
 global:
   imageRegistry: ""
 imagePullSecrets: []
@@ -9,6 +9,7 @@ crds:
 kafka:
   bootstrapServers: ""
   securityProtocol: SASL_SSL
+  saslMechanism: SCRAM-SHA-512
   caSecret: ""
 
 strimzi:
@@ -16,12 +17,19 @@ strimzi:
   name: kafka
   replicas: 3
   storage: 20Gi
+  storageClass: ""
+  memory: 2Gi
+  cpu: 250m
   listener: loadbalancer
+  alternativeNames: []
 
 controlPlane:
   replicas: 2
   memory: 1792Mi
   cpu: 500m
+  manyDeployments: false
+  dns: false
+  appLabel: failover-controller
   kafkaSecret: control-plane-kafka
   image:
     repository: site-recovery/control-plane
@@ -41,7 +49,8 @@ tenantManager:
     digest: ""
 
 priorityClassName: system-cluster-critical
-nodeSelector: {}
+nodeSelector:
+  kubernetes.io/os: linux
 tolerations: []
 
 networkPolicy:
@@ -50,3 +59,5 @@ networkPolicy:
 monitoring:
   objects: IfPresent
   labels: {}
+  consoleUrl: ""
+  docsUrl: ""

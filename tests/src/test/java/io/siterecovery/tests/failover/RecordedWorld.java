@@ -99,9 +99,17 @@ final class RecordedWorld {
     Files.write(
         file,
         lines.stream()
+            .filter(line -> isZone(line) || others.stream().noneMatch(line.toString()::contains))
             .map(ObjectNode::toString)
-            .filter(line -> others.stream().noneMatch(line::contains))
             .toList());
+  }
+
+  /**
+   * A zone's status names the VMs that are in no group, which does not make it a fact about them.
+   */
+  private static boolean isZone(ObjectNode line) {
+    return line.path("resource").asText().startsWith("protectionzones.")
+        || line.path("key").asText().startsWith("quorum/ProtectionZone.");
   }
 
   private static boolean isKept(StoredObject object) {

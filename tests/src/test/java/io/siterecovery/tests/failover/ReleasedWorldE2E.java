@@ -57,6 +57,16 @@ class ReleasedWorldE2E {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED, ALL_VMS);
       finishesTheRun(own);
+      assertThat(earlierRun(own)).isEqualTo("Completed 2");
+    }
+  }
+
+  @Test
+  void is_taken_over_from_format_9_too() throws IOException {
+    try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+      takesOver(own, RECORDED.resolveSibling("world-format-9"), ALL_VMS);
+      finishesTheRun(own);
+      assertThat(earlierRun(own)).as("its report keeps its digest").isEqualTo("Completed");
     }
   }
 
@@ -74,7 +84,7 @@ class ReleasedWorldE2E {
     takesOver(in, RECORDED.resolveSibling("world-format-1"), VMS);
   }
 
-  /** A run of format 9 goes on with its held group, and the objects get the fields of format 10. */
+  /** The run goes on with its held group, and the objects have or get the fields of format 10. */
   private static void finishesTheRun(FailoverWorld in) {
     PlanRuns runs = new PlanRuns(in.quorum);
     in.quorum.ok("apply", "-f", "../deploy/rbac-people.yaml");
@@ -91,8 +101,6 @@ class ReleasedWorldE2E {
                     "{.status.reportVersion} {.status.outcomes[*].virtualMachines[*].name}")
                 .split(" ", -1))
         .containsExactlyInAnyOrder("2", "web-vm-1", "web-vm-2");
-    assertThat(runs.field("checked", "{.status.state} {.status.reportVersion}").strip())
-        .isEqualTo("Completed");
     NetworkSetup.eventually(
         () ->
             in.dr.field("pg", "web-vm-2", NAMESPACE, "{.status.planStage} {.metadata.annotations}"),
@@ -103,6 +111,13 @@ class ReleasedWorldE2E {
         "released-boots",
         "database-primary");
     assertThat(in.world.drbd().doubleUses()).isEmpty();
+  }
+
+  /** The state and the report version of the run that had finished before the upgrade. */
+  private static String earlierRun(FailoverWorld in) {
+    return new PlanRuns(in.quorum)
+        .field("checked", "{.status.state} {.status.reportVersion}")
+        .strip();
   }
 
   /** A group of format 8 gets the fields that format 9 added. That is no conflict with its copy. */

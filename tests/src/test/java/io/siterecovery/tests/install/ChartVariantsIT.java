@@ -35,6 +35,8 @@ class ChartVariantsIT {
           " --set kafka.bootstrapServers=kafka:9093",
           "drbd-agent",
           " --set clusterName=cluster1,siteId=01234567-89a",
+          "drbd-operator",
+          "",
           "site-manager",
           "");
 
@@ -74,13 +76,32 @@ class ChartVariantsIT {
 
   /** {@code helm upgrade --reuse-values} gives a new chart the values of the old one alone. */
   @ParameterizedTest
-  @ValueSource(strings = {"site-recovery", "drbd-agent", "site-manager"})
-  void the_values_of_the_last_release_are_enough(String chart) throws Exception {
-    Path released = RELEASED.resolve(chart + ".yaml").toAbsolutePath();
+  @CsvSource({
+    "site-recovery, NetworkPolicy",
+    "drbd-agent, NetworkPolicy",
+    "site-manager, NetworkPolicy",
+    "drbd-operator, DaemonSet"
+  })
+  void the_values_of_the_last_release_are_enough(String chart, String kind) throws Exception {
     if (Boolean.getBoolean("released.write")) {
-      Files.writeString(released, Files.readString(Path.of("../helm", chart, "values.yaml")));
+      Files.writeString(
+          RELEASED.resolve(chart + ".yaml"),
+          Files.readString(Path.of("../helm", chart, "values.yaml")));
     }
-    Path packed = Files.createDirectories(dir.resolve("released"));
+    assertRendersWithOnly(RELEASED, chart, kind);
+  }
+
+  /** A user who has always reused the values still has those of the first installation. */
+  @ParameterizedTest
+  @ValueSource(strings = {"site-recovery", "drbd-agent", "site-manager"})
+  void the_values_of_the_first_charts_are_enough(String chart) throws Exception {
+    assertRendersWithOnly(RELEASED.resolveSibling("values-first"), chart, "NetworkPolicy");
+  }
+
+  private static void assertRendersWithOnly(Path values, String chart, String kind)
+      throws Exception {
+    Path released = values.resolve(chart + ".yaml").toAbsolutePath();
+    Path packed = Files.createTempDirectory(dir, "released");
     assertThat(
             helm.type(
                 """
@@ -90,7 +111,7 @@ class ChartVariantsIT {
                 helm template it %2$s/%1$s%4$s
                 """
                     .formatted(chart, packed, released, MIN.get(chart))))
-        .contains("kind: NetworkPolicy")
+        .contains("kind: " + kind)
         .as("a variable without a value")
         .doesNotContainPattern("(?m)^ +value: *$");
   }

@@ -19,13 +19,11 @@ import picocli.CommandLine;
  */
 final class PgctlSurface {
 
-  /** Intended differences from the release, each with words of its upgrade note. */
-  static final Map<String, String> CHANGES =
-      Map.of(
-          "pgctl failover --all --from cluster3 --kubeconfig cluster3.kubeconfig: was exits with 0",
-          "`--from` names no site of a deployment",
-          "pgctl status --exit-code: was exits with 0",
-          "`pgctl status --exit-code` now exits with 1");
+  /**
+   * Intended differences from the last release: each as the failing test prints it, with words of
+   * its upgrade note. Recording a release takes them into {@code pgctl.txt}, so empty this then.
+   */
+  static final Map<String, String> CHANGES = Map.of();
 
   private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
   private static final String OUTPUT = "surface.txt";

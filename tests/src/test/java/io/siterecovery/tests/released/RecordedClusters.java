@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,14 @@ final class RecordedClusters implements AutoCloseable {
     result = next;
     writes.clear();
     written.clear();
+    recorded.forEach(one -> markAsJustReported(one.object));
+  }
+
+  /** Otherwise pgctl would see a control plane that stops reporting as the recording ages. */
+  private static void markAsJustReported(JsonNode object) {
+    if (object.path("status") instanceof ObjectNode status && status.has("reportedAt")) {
+      status.put("reportedAt", Instant.now().toString());
+    }
   }
 
   private void handle(HttpExchange exchange) throws IOException {
