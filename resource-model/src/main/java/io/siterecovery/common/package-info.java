@@ -1,4 +1,7 @@
-/** Mechanics that the services, the node agent and pgctl share. This package is not public API. */
+/**
+ * Code that the services, the node agent and pgctl share. Unlike {@code io.siterecovery.model},
+ * this package and its subpackages are not public API, so they can change in any release.
+ */
 @NullMarked
 package io.siterecovery.common;
 

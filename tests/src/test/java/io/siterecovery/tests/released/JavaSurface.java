@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 /** Public and protected Java types and members, as their users compile against them. */
 final class JavaSurface {
 
+  static final String INTERNAL_EVENTS = "io.siterecovery.events.internal";
+
   private static final List<String> PACKAGES =
       List.of("io.siterecovery.events", "io.siterecovery.model");
   private static final String CONTRACT = "io.siterecovery.platform";
@@ -25,19 +27,24 @@ final class JavaSurface {
 
   static Surface present() {
     JavaSurface made = new JavaSurface();
-    new ClassFileImporter()
+    types().forEach(type -> made.add(type.reflect()));
+    return made.surface;
+  }
+
+  /** The types of the stable packages that users can name. */
+  static List<JavaClass> types() {
+    return new ClassFileImporter()
             .withImportOption(new WithoutTests())
             .importPackages(Stream.concat(PACKAGES.stream(), Stream.of(CONTRACT)).toList())
             .stream()
             .filter(JavaSurface::isStable)
-            .map(JavaClass::reflect)
-            .filter(JavaSurface::isVisible)
-            .forEach(made::add);
-    return made.surface;
+            .filter(type -> isVisible(type.reflect()))
+            .toList();
   }
 
   private static boolean isStable(JavaClass type) {
     return !type.getPackageName().startsWith(CONTRACT + ".")
+        && !type.getName().startsWith(INTERNAL_EVENTS + ".")
         && !type.getSimpleName().equals("package-info");
   }
 
