@@ -21,8 +21,11 @@ public final class ServiceProcess implements AutoCloseable {
 
   static final String PORT = "SITE_RECOVERY_HTTP_PORT";
 
+  private static final String JAVA_OPTIONS = "SITE_RECOVERY_JAVA_OPTIONS";
+
   private static final Duration RESTART_AFTER = Duration.ofSeconds(1);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
+  private static final Duration WRITE_CACHE_WITHIN = Duration.ofMinutes(1);
   private static final int EARLY_ENDS = 3;
   private static final int SIGNAL_EXIT = 128;
   private static final Duration EARLY = Duration.ofSeconds(30);
@@ -119,6 +122,9 @@ public final class ServiceProcess implements AutoCloseable {
     // Parent and child were built together, so the child must not change with a later build.
     builder.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
     builder.environment().putAll(environment);
+    ClassCache.of(program)
+        .map(ClassCache::javaOptions)
+        .ifPresent(more -> builder.environment().merge(JAVA_OPTIONS, more, "%s %s"::formatted));
     long begun = System.nanoTime();
     try {
       Process launched = builder.start();
@@ -160,9 +166,11 @@ public final class ServiceProcess implements AutoCloseable {
     if (last == null) {
       return;
     }
+    boolean writesCache = ClassCache.of(program).filter(ClassCache::isMissing).isPresent();
+    Duration limit = writesCache ? WRITE_CACHE_WITHIN : STOP_WITHIN;
     last.destroy();
     try {
-      last.onExit().get(STOP_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+      last.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       last.destroyForcibly().onExit().join();
     } catch (InterruptedException e) {
@@ -172,6 +180,6 @@ public final class ServiceProcess implements AutoCloseable {
   }
 
   private static boolean isForeignSetting(String variable) {
-    return variable.startsWith("SITE_RECOVERY_") && !variable.equals("SITE_RECOVERY_JAVA_OPTIONS");
+    return variable.startsWith("SITE_RECOVERY_") && !variable.equals(JAVA_OPTIONS);
   }
 }
