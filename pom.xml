@@ -60,9 +60,13 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.30.0</google-java-format.version>
 
-    <!-- The first tier of tests, as JUnit tag expressions. The profile "remaining" selects the complement. -->
-    <unit.tests>!thorough &amp; !full</unit.tests>
-    <integration.tests>essential &amp; !full</integration.tests>
+    <!-- The tests of `mvn verify`, as JUnit tag expressions. tests/README.md describes the tags. -->
+    <any.shard>shard-1 | shard-2 | shard-3 | shard-4</any.shard>
+    <unit.tests>none()</unit.tests>
+    <integration.tests>essential &amp; !campaign &amp; !(${any.shard})</integration.tests>
+    <skipTests>false</skipTests>
+    <!-- -Plint checks the format. -->
+    <format.phase>none</format.phase>
     <!-- JaCoCo's agent, in the profile "coverage". -->
     <coverage.agent/>
     <!-- The class output directory. -Plint uses a separate one. -->
@@ -183,7 +187,8 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
             <groups>${unit.tests}</groups>
             <!-- The default also matches Test*, and so integration tests such as TestFailoverE2E. -->
             <includes><include>**/*Test.java</include></includes>
@@ -194,13 +199,17 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
             <environmentVariables>
               <!-- Most test processes exit before early JIT compilation pays off. -->
               <SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS>
               <!-- A launcher that rebuilds deletes the libraries that parallel tests are using. -->
               <SITE_RECOVERY_SKIP_BUILD>1</SITE_RECOVERY_SKIP_BUILD>
             </environmentVariables>
+            <!-- Relative to the module, because the launchers split their options at spaces. -->
+            <systemPropertyVariables><sandbox.classCache>target</sandbox.classCache></systemPropertyVariables>
+            <skipITs>${skipTests}</skipITs>
             <groups>${integration.tests}</groups>
             <includes>
               <include>**/*IT.java</include>
@@ -249,40 +258,96 @@
   </build>
 
   <profiles>
-    <!-- The second tier: what `mvn verify` leaves out, except for the long runs. -->
+    <!-- -Dshard=N: the tests of one CI build. A test that has no shard runs in every build. -->
     <profile>
-      <id>remaining</id>
+      <id>shard</id>
+      <activation><property><name>shard</name></property></activation>
       <properties>
-        <unit.tests>thorough &amp; !full</unit.tests>
-        <integration.tests>!essential &amp; !full</integration.tests>
+        <unit.tests>!campaign &amp; (shard-${shard} | !(${any.shard}))</unit.tests>
+        <integration.tests>${unit.tests}</integration.tests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shard</id>
+                <inherited>false</inherited>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>shard</property>
+                      <regex>[1-4]</regex>
+                      <regexMessage>-Dshard must be 1, 2, 3 or 4. To run all shards, use -Pfull.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- All shards. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <unit.tests>!campaign</unit.tests>
+        <integration.tests>${unit.tests}</integration.tests>
       </properties>
     </profile>
-    <!-- The second tier without its most expensive tests, for a machine that is too slow for them. -->
-    <profile>
-      <id>remaining-short</id>
-      <properties>
-        <unit.tests>thorough &amp; !lengthy &amp; !full</unit.tests>
-        <integration.tests>!essential &amp; !lengthy &amp; !full</integration.tests>
-      </properties>
-    </profile>
-    <!-- A test named with -Dtest or -Dit.test runs regardless of its tier. -->
+    <!-- -Dtest=NAME runs only that test, whatever its module, kind and shard. -->
     <profile>
       <id>named</id>
       <activation><property><name>test</name></property></activation>
       <properties>
-        <unit.tests>!full</unit.tests>
-        <integration.tests>!full</integration.tests>
+        <unit.tests>!campaign</unit.tests>
+        <integration.tests>${unit.tests}</integration.tests>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><test>${test}, !*IT, !*E2E, !*Suite</test></configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration><test>${test}, !*Test</test></configuration>
+          </plugin>
+          <!-- Most modules lack the test, so none of them can report a wrong name. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.4</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>named</id>
+                <phase>validate</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${project.basedir}/.mvn/require-test</executable>
+                  <arguments><argument>${test}</argument></arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
-    <!-- Both tiers and the long runs. -->
+    <!-- Only the campaigns, which take hours. Select one with -Dtest. -->
     <profile>
-      <id>full</id>
+      <id>campaigns</id>
       <properties>
-        <unit.tests>any() | none()</unit.tests>
-        <integration.tests>any() | none()</integration.tests>
+        <unit.tests>campaign</unit.tests>
+        <integration.tests>${unit.tests}</integration.tests>
       </properties>
     </profile>
-    <!-- Writes target/site/jacoco/index.html in each module. Coverage accumulates across tiers. -->
+    <!-- Writes target/site/jacoco/index.html in each module. Coverage accumulates across runs. -->
     <profile>
       <id>coverage</id>
       <build>
@@ -304,11 +369,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- `mvn test-compile -Plint`: ErrorProne and NullAway, which take eight times as long as javac.
+    <!-- `mvn test-compile -Plint`: the formatter, and ErrorProne and NullAway, which take eight times as long as javac.
          Uses a separate output directory, so that already compiled classes are not skipped. -->
     <profile>
       <id>lint</id>
-      <properties><output.folder>target/lint</output.folder></properties>
+      <properties>
+        <output.folder>target/lint</output.folder>
+        <format.phase>validate</format.phase>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -359,7 +427,7 @@
               </java>
             </configuration>
             <executions>
-              <execution><phase>verify</phase><goals><goal>check</goal></goals></execution>
+              <execution><phase>${format.phase}</phase><goals><goal>check</goal></goals></execution>
             </executions>
           </plugin>
         </plugins>

@@ -29,8 +29,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The end-to-end tests share two sandboxes that run in parallel. -->
-          <forkCount>2</forkCount>
+          <!-- Two suites of end-to-end tests, and the integration tests. Each waits for a third of its time. -->
+          <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>
           <includes>
             <include>**/*IT.java</include>

@@ -5,6 +5,10 @@
   <artifactId>simulator</artifactId>
   <name>Site Recovery :: simulator</name>
   <description>Deterministic simulation of the control plane with fault injection</description>
+  <properties>
+    <!-- The schedules take minutes, and the archive that other tests build meanwhile needs this module's jar. -->
+    <schedules.phase>integration-test</schedules.phase>
+  </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>failover-verticles</artifactId></dependency>
@@ -19,14 +23,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
-          <execution><id>default-test</id><configuration><excludedGroups>thorough</excludedGroups></configuration></execution>
-          <!-- The schedules take minutes, and the archive that other tests build meanwhile needs this module's jar. -->
-          <execution>
-            <id>schedules</id>
-            <phase>integration-test</phase>
-            <goals><goal>test</goal></goals>
-            <configuration><groups>(${unit.tests}) &amp; thorough</groups></configuration>
-          </execution>
+          <execution><id>default-test</id><phase>${schedules.phase}</phase></execution>
         </executions>
       </plugin>
       <plugin>
@@ -52,4 +49,11 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>named</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><schedules.phase>test</schedules.phase></properties>
+    </profile>
+  </profiles>
 </project>

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads a kubelet's directory with the real programs. */
 @EnabledOnOs(OS.LINUX)
+@Tag("shard-3")
 class NodeReaderIT {
 
   private final LocalCommands local = new LocalCommands(Duration.ofMinutes(1));

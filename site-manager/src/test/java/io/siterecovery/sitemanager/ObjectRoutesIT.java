@@ -22,9 +22,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes of groups: which token goes to which cluster, and what an edit may overwrite. */
+@Tag("shard-2")
 class ObjectRoutesIT {
 
   private static final String GROUPS = "/api/deployments/prod/objects/protectiongroups";

@@ -33,9 +33,11 @@ import no.nav.security.mock.oauth2.MockOAuth2Server;
 import no.nav.security.mock.oauth2.token.DefaultOAuth2TokenCallback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs in at a running issuer, the only one that the stand-in for the quorum cluster trusts. */
+@Tag("shard-2")
 class OidcLoginIT {
 
   private static final String CLIENT = "site-manager";

@@ -114,7 +114,7 @@ class DamagedOutputTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("campaign")
   void a_million_lines_mutated_at_random() throws IOException {
     mutated(MANY_MORE, SEED + 1);
   }

@@ -19,10 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the fill script with a real shell, and the guest in QEMU with KubeVirt's machine type. */
+@Tag("shard-4")
 class TestGuestIT {
 
   private static final int DEADLINE_SECONDS = 120;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
+@Tag("shard-3")
 class ServedCertificateTest {
 
   private static final char[] PASSWORD = "changeit".toCharArray();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Single calls to an API server. */
-@Tag("thorough")
+@Tag("shard-3")
 class KubernetesClusterTest extends ClusterScene {
 
   @Test

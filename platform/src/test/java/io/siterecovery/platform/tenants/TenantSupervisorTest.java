@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
-@Tag("thorough")
+@Tag("shard-3")
 class TenantSupervisorTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

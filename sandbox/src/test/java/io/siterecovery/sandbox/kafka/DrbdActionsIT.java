@@ -62,6 +62,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Node agents run requests from a real broker on the sandbox's DRBD, with the rights of their pods.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("shard-1")
 class DrbdActionsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes the records of agents whose Nodes were deleted. */
+@Tag("shard-1")
 class GoneNodesIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 /** Checks the lab itself, and above all that its oracle finds a loss. It needs the user's files. */
 @EnabledIfEnvironmentVariable(named = "SITE_RECOVERY_LAB_FILES", matches = ".+")
 @Timeout(600)
+@Tag("shard-4")
 class LabIT {
 
   private static final List<String> ALL = List.of("a", "b", "c");

@@ -9,9 +9,11 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plays QEMU's side of the cables. */
+@Tag("shard-4")
 class NetworkIT {
 
   private static final String EVERYONE = "ff:ff:ff:ff:ff:ff";

@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The DRBD Operator with the rights of its manifests, while this test writes the specs as the
  * control plane does. With {@code SITE_RECOVERY_LAB_FILES} it runs on real DRBD.
  */
+@Tag("shard-4")
 class DrbdOperatorIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("wait.seconds", 300));

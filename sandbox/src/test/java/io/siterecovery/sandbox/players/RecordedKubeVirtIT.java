@@ -25,12 +25,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Repeats what was done to real KubeVirt, and compares the sandbox with the recordings. */
+@Tag("shard-4")
 class RecordedKubeVirtIT {
 
   private static final Path RECORDINGS = Path.of("src/test/resources/kubevirt");

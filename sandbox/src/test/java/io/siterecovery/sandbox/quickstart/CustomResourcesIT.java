@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests our CRDs with the real kubectl. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("shard-4")
 class CustomResourcesIT {
 
   private static final Path MODEL = Path.of("../resource-model");

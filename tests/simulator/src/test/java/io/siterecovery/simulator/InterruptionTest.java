@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * write, ends after it, or gets no answer. Then the same instance or another one continues. The
  * result must be the same as without the interruption.
  */
-@Tag("thorough")
+@Tag("shard-2")
 class InterruptionTest {
 
   /**
@@ -30,7 +30,7 @@ class InterruptionTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("full")
+  @Tag("campaign")
   void ends_as_without_any_of_them(Operation operation) {
     interrupt(operation, 1);
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Proves that the simulation finds bugs: schedules must break a rule for each planted bug. */
-@Tag("thorough")
+@Tag("shard-3")
 class MutantsTest {
 
   private static final int MAX = 10_000;
@@ -53,7 +53,7 @@ class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("others")
-  @Tag("full")
+  @Tag("campaign")
   void is_found(String mutant) {
     found(mutant, MAX);
   }
@@ -64,7 +64,7 @@ class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("ofEmergencies")
-  @Tag("full")
+  @Tag("campaign")
   void is_found_when_sites_are_lost(String mutant) {
     found(mutant, MAX);
   }

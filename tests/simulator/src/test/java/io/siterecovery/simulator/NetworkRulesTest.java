@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Groups with selectors, included resources, mapped networks and DNS names keep their invariants.
  */
-@Tag("thorough")
+@Tag("shard-4")
 class NetworkRulesTest {
   /** The rule that must detect a mutant, by the first word of its name. */
   private static final Map<String, String> RULES =
@@ -71,7 +71,7 @@ class NetworkRulesTest {
 
   /** The write must arrive after the next failover. */
   @Test
-  @Tag("full")
+  @Tag("campaign")
   void a_late_write_of_a_name_is_found() {
     isFound("name-unguarded", 10_000);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Recovery runs keep their invariants, and end the same way, whichever write is interrupted. */
-@Tag("thorough")
+@Tag("shard-4")
 class PlanRulesTest {
   /** The rule that must detect a mutant, by the first word of its name. */
   private static final Map<String, String> RULES =
@@ -45,7 +45,7 @@ class PlanRulesTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("full")
+  @Tag("campaign")
   void no_interruption_changes_the_outcome(Course course) {
     interrupt(course, 1);
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Protects and unprotects a writing VM under faults. No acknowledged write may be lost. */
-@Tag("thorough")
+@Tag("shard-4")
 class ProtectionRulesTest {
 
   @Test
@@ -26,7 +26,7 @@ class ProtectionRulesTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("campaign")
   void no_kind_of_interruption_at_any_write_does() {
     interrupt(1);
   }

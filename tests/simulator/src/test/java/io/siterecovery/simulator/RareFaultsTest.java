@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Schedules with faults that change the protected objects or the control plane's records of them.
  */
-@Tag("thorough")
+@Tag("shard-2")
 class RareFaultsTest {
 
   private static final int SCHEDULES = 50;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs thousands of schedules, none of which may break an invariant. */
-@Tag("thorough")
+@Tag("shard-2")
 class SimulationTest {
 
   private static final Set<FaultKind> ALL = FaultKind.usual();
@@ -23,7 +23,7 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("campaign")
   void no_invariant_breaks_in_10000_schedules() {
     aroundPlannedOnes(10_000);
   }
@@ -34,7 +34,7 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("campaign")
   void no_invariant_breaks_in_5000_schedules_of_lost_sites() {
     whenSitesAreLost(5_000);
   }

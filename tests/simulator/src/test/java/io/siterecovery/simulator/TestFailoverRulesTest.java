@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Interrupts test failovers at each call, with and without faults of LINSTOR. Production must take
  * writes again soon, and no copy may reach it.
  */
-@Tag("thorough")
+@Tag("shard-4")
 class TestFailoverRulesTest {
 
   @ParameterizedTest
@@ -32,7 +32,7 @@ class TestFailoverRulesTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("full")
+  @Tag("campaign")
   void production_is_not_harmed_by_any_interruption(Fault fault) {
     interrupt(fault, 1);
   }

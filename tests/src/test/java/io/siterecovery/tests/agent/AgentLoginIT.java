@@ -24,10 +24,12 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An administrator copies a rotated credential to the site and does nothing else. */
+@Tag("shard-4")
 class AgentLoginIT {
 
   private static final String SITE = "0123456789ab";

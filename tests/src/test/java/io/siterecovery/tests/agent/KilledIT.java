@@ -20,12 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills agent, child process and broker in turn. All reports that count afterwards must be true.
  */
+@Tag("shard-4")
 class KilledIT {
 
   private static final String SITE = "0123456789ab";

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * their etcd while the control plane runs, and a recovery plan. Each test leaves the group at the
  * primary site.
  */
-@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("shard-1")
 class RealKubernetesIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -8,11 +8,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The embedded API server passes every row, and its README lists all rows. */
+@Tag("shard-1")
 class ConformanceIT {
   private static final String BEGIN = "<!-- conformance rows -->\n";
   private static final String END = "<!-- end of conformance rows -->";

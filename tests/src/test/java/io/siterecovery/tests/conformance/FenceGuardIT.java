@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only Site Recovery removes the list of fenced VMs, however it is deleted. */
+@Tag("shard-1")
 class FenceGuardIT {
 
   private static final String NAMESPACE = "/api/v1/namespaces/production";

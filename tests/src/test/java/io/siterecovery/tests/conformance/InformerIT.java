@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** fabric8 as the product uses it: HTTP/2 watches through the JDK client. */
+@Tag("shard-1")
 class InformerIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

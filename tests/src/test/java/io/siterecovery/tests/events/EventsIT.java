@@ -36,10 +36,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/events} as a process, with a real broker and a real kubectl. */
+@Tag("shard-4")
 class EventsIT {
 
   private record Ended(int code, String out, String error) {}

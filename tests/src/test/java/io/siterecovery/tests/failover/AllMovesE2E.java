@@ -8,7 +8,7 @@ import org.junit.platform.suite.api.SelectPackages;
 import org.junit.platform.suite.api.Suite;
 
 /** All other end-to-end tests, in one process, so that they share one world. */
-@Suite
+@Suite(failIfNoTests = false)
 @ConfigurationParameter(key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, value = EndToEndOrder.NAME)
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(".*E2E")

@@ -6,10 +6,7 @@ import org.junit.platform.suite.api.IncludeClassNamePatterns;
 import org.junit.platform.suite.api.SelectPackages;
 import org.junit.platform.suite.api.Suite;
 
-/**
- * End-to-end tests in which something fails, in one process, so that they share one world. None of
- * them is in the first tier, where this suite is empty.
- */
+/** End-to-end tests in which something fails, in one process, so that they share one world. */
 @Suite(failIfNoTests = false)
 @ConfigurationParameter(key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, value = EndToEndOrder.NAME)
 @SelectPackages("io.siterecovery.tests.failover")
@@ -17,5 +14,5 @@ import org.junit.platform.suite.api.Suite;
 class AllTroublesE2E {
 
   static final String TROUBLES =
-      ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledTestFailover|Protection|RandomFaults|Reachability|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
+      ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledTestFailover|PausedInstance|Protection|RandomFaults|Reachability|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
 }

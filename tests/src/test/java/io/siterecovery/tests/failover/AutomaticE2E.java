@@ -17,17 +17,30 @@ import org.junit.jupiter.api.Test;
  * Automatic failovers: groups of a lost site move if their deployment permits it. They never move
  * if neither site answers.
  */
-@Tag("full")
+@Tag("critical")
 class AutomaticE2E {
 
   private static final String NAMESPACE = "production";
   private static final String GROUP = "web-tier";
   private static final String VM = "web-vm-1";
   private static final Duration DELAY = Duration.ofMinutes(1);
-  private static final Duration CUT_OFF = Duration.ofMinutes(10);
 
+  /**
+   * The outage is longer than the longest wait for a failover: the delay, and the 30 seconds in
+   * which more disks can be verified.
+   */
   @Test
   void one_lost_site_fails_over_after_the_delay_and_two_unreachable_sites_do_not() {
+    cutOffBothThenLoseOne(DELAY.multipliedBy(2));
+  }
+
+  @Test
+  @Tag("campaign")
+  void two_sites_that_are_unreachable_for_ten_minutes_do_not_fail_over() {
+    cutOffBothThenLoseOne(Duration.ofMinutes(10));
+  }
+
+  private static void cutOffBothThenLoseOne(Duration cutOff) {
     try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
       in.quorum.ok(
           "patch",
@@ -47,7 +60,7 @@ class AutomaticE2E {
       await()
           .atMost(FailoverWorld.TIMEOUT)
           .untilAsserted(() -> assertThat(zone(in)).contains("the status of cluster1 is unknown"));
-      last(CUT_OFF);
+      last(cutOff);
       assertThat(requests(in)).isEmpty();
       in.world.reach("cluster1");
       in.world.reach("cluster2");
@@ -55,7 +68,7 @@ class AutomaticE2E {
 
       in.world.powerOff("cluster1");
       await()
-          .atMost(DELAY.plusSeconds(60))
+          .between(DELAY, FailoverWorld.TIMEOUT)
           .untilAsserted(() -> assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running"));
       assertThat(requests(in)).startsWith("auto-production.web-tier-");
       assertThat(in.world.drbd().doubleUses()).isEmpty();

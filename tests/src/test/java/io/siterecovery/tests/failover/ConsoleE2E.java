@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the life cycle of a deployment in Chromium against the quickstart, with axe on each view.
  */
-@Tag("lengthy")
+@Tag("shard-2")
 class ConsoleE2E {
 
   private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
@@ -44,7 +44,6 @@ class ConsoleE2E {
   }
 
   @Test
-  @Tag("full")
   void a_vm_on_ordinary_disks_is_replicated_and_protected() throws Exception {
     walk("--storage=drbd-operator", "replicate");
   }

@@ -19,7 +19,6 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,8 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Definitions that a failover needs are copied to the other site in advance, and kept up to date.
  */
-@Order(1)
-@Tag("lengthy")
+@Tag("shard-3")
 class DefinitionsE2E {
 
   private static final String NAMESPACE = "production";

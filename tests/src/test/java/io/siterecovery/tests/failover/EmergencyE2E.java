@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Emergency failovers: a site is lost, and returns. */
-@Tag("lengthy")
+@Tag("critical")
 class EmergencyE2E {
 
   private static final String NAMESPACE = "production";
@@ -177,7 +177,7 @@ class EmergencyE2E {
 
   /** Waits longer than any time limit of the control plane. */
   @Test
-  @Tag("full")
+  @Tag("shard-1")
   void a_site_that_returns_starts_nothing_however_long_the_control_plane_is_away() {
     try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
       protect(in);

@@ -26,13 +26,11 @@ final class EndToEndOrder implements ClassOrderer {
   public void orderClasses(ClassOrdererContext context) {
     List<? extends ClassDescriptor> classes = context.getClassDescriptors();
     Optional<String> seed = context.getConfigurationParameter("order.seed");
+    // JUnit finds the classes in the order of the file system, which differs between machines.
+    classes.sort(Comparator.comparing(ClassDescriptor::getDisplayName));
     if (seed.isPresent()) {
-      // JUnit finds the classes in the order of the file system, which differs between
-      // machines.
-      classes.sort(Comparator.comparing(ClassDescriptor::getDisplayName));
       Collections.shuffle(classes, new java.util.Random(seed.get().hashCode()));
     } else {
-      new ClassOrderer.OrderAnnotation().orderClasses(context);
       classes.sort(
           Comparator.comparingInt(EndToEndOrder::kind).thenComparingInt(EndToEndOrder::rank));
     }

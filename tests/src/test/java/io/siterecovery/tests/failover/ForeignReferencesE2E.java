@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.List;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The control plane does not use its own rights for what a user names in another namespace. */
-@Order(1)
+@Tag("shard-3")
 class ForeignReferencesE2E {
 
   private static final String NETWORK =

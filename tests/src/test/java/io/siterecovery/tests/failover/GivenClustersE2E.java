@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./quickstart --clusters DIR}, on API servers that have nothing installed. */
+@Tag("shard-1")
 class GivenClustersE2E {
 
   private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
@@ -42,7 +43,6 @@ class GivenClustersE2E {
   }
 
   @Test
-  @Tag("full")
   void a_group_moves_there_and_once_more_with_what_the_first_run_left() throws Exception {
     start("primary", "dr", "quorum");
     quickstart();
@@ -50,7 +50,6 @@ class GivenClustersE2E {
   }
 
   @Test
-  @Tag("full")
   void two_clusters_are_enough_for_the_drbd_operator() throws Exception {
     start("primary", "dr");
     quickstart("--storage=drbd-operator", "--two-clusters");

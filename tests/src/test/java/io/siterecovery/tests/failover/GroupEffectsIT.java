@@ -54,10 +54,12 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The writes for groups on an API server: fences, and the release of VMs. */
+@Tag("shard-1")
 class GroupEffectsIT {
 
   private static final String NAMESPACE = "default";

@@ -10,10 +10,12 @@ import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A tool starts VMs on the source before, during and after the move. */
+@Tag("shard-3")
 class HostileToolE2E {
 
   private static final String MIGRATION =

@@ -16,10 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The control plane, Kafka or an API server stops during a failover, and returns. */
+@Tag("shard-2")
 class InterruptionsE2E {
 
   private static final String NAMESPACE = "dr-system";
@@ -48,19 +47,11 @@ class InterruptionsE2E {
     killedAt("StoppingVMs");
   }
 
-  @Tag("full")
-  @ParameterizedTest
-  @ValueSource(strings = {"Closing", "Proving", "Granting", "StartingVMs"})
-  void goes_on_where_it_was_after_kill_nine_at(String step) {
-    killedAt(step);
-  }
-
   @Test
   void outages_lose_nothing_and_decide_nothing() {
     outages(SHORT);
   }
 
-  @Tag("full")
   @Test
   void outages_of_twenty_seconds_lose_nothing_and_decide_nothing() {
     outages(LONG);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka loses the users of the tenant-manager, or all data. */
-@Tag("full")
+@Tag("shard-2")
 class KafkaLossE2E {
 
   @RegisterExtension static final SharedWorld<OnboardedWorld> WORLD = Worlds.onboarded();

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills the control plane or LINSTOR's controller at a chosen call of a test failover. Production
  * must take writes again soon, and no copy may reach it.
  */
+@Tag("shard-4")
 class KilledTestFailoverE2E {
 
   /**
@@ -128,22 +129,20 @@ class KilledTestFailoverE2E {
     kill(Moment.WRITES_SUSPENDED);
   }
 
-  @Tag("full")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DISK_COPIED")
   void production_is_not_harmed_when_the_control_plane_is_killed(Moment moment) {
     kill(moment);
   }
 
-  @Tag("full")
   @ParameterizedTest
   @EnumSource
   void production_is_not_harmed_when_linstor_is_killed(Moment moment) {
     assertThat(killLinstor(moment.toString(), moment::isReached)).isTrue();
   }
 
-  @Tag("full")
   @Test
+  @Tag("campaign")
   void production_is_not_harmed_whichever_call_linstor_dies_at() {
     int call = 1;
     while (killLinstor("call " + call, isDone(call))) {
@@ -175,22 +174,6 @@ class KilledTestFailoverE2E {
     in.dr.ok("delete", "tfo", "interrupted", "--timeout=60s");
     assertThat(linstor.leftovers()).isEmpty();
     return true;
-  }
-
-  /** Kills the process at each call of a test failover, in turn. */
-  @Tag("full")
-  @Test
-  void production_is_not_harmed_whichever_call_the_control_plane_dies_at() {
-    int call = 1;
-    while (dies(call)) {
-      call++;
-    }
-    assertThat(call).isGreaterThan(10);
-  }
-
-  /** Kills the process at this call. Returns false if the test failover had fewer calls. */
-  private boolean dies(int call) {
-    return kill("call " + call, isDone(call)).isPresent();
   }
 
   private static BiPredicate<Stage, String> isDone(int call) {

@@ -12,10 +12,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Crashes, pending start requests and instance types, as KubeVirt handles them. */
+@Tag("shard-3")
 class KubeVirtE2E {
 
   private static final String NAMESPACE = "default";

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Twenty groups are tested at once, in a world of their own. */
+@Tag("shard-4")
 class ManyTestFailoversE2E {
 
   private static final int GROUPS = 20;
   private static final String NAMESPACE = "production";
 
   @Test
-  @Tag("full")
   void no_disk_is_suspended_while_another_snapshot_is_taken() throws IOException {
     try (FailoverWorld in = new FailoverWorld(ManyTestFailoversE2E::world)) {
       allowNamespaces(in);

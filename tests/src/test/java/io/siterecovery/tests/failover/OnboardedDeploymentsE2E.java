@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Deployments that are ordered, changed and removed while others continue. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("shard-2")
 class OnboardedDeploymentsE2E {
 
   private static final String HAS = "jsonpath={.status.namespaces}";
@@ -53,7 +54,7 @@ class OnboardedDeploymentsE2E {
 
   @Test
   @Order(2)
-  @Tag("full")
+  @Tag("campaign")
   void however_often_it_is_killed() throws Exception {
     for (int round = 0; round < 5; round++) {
       comesAndGoes(5);

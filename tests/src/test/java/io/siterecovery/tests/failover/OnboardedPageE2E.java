@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The web page with the real onboarding API. {@link SiteManagerE2E} uses a stand-in. */
-@Tag("lengthy")
+@Tag("shard-2")
 class OnboardedPageE2E {
 
   private static final String GROUP = "production/group-1";
@@ -42,7 +42,6 @@ class OnboardedPageE2E {
   }
 
   @Test
-  @Tag("full")
   void a_lost_site_is_recovered_with_the_commands_that_the_console_shows() throws Exception {
     assumeThat(SiteManagerPage.missing()).isEmpty();
     try (OnboardedWorld onboarded = new OnboardedWorld(GROUPS)) {

@@ -26,12 +26,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The onboarding API as each role sees it, until the removal of a deployment. */
-@ExtendWith(IdleE2E.HeadStart.class)
 @Stepwise
+@Tag("shard-2")
 class OnboardingE2E {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -167,7 +166,7 @@ class OnboardingE2E {
 
   @Test
   @Order(6)
-  @Tag("full")
+  @Tag("campaign")
   void without_changes_nothing_is_written_for_ten_minutes() {
     in.isLeftAlone(Duration.ofMinutes(10));
   }

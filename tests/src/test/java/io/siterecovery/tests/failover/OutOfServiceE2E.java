@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The node of a VM dies, and is marked out of service. */
+@Tag("shard-4")
 class OutOfServiceE2E {
 
   private static final String NAMESPACE = "production";

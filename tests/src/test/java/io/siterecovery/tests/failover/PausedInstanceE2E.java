@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * An instance is paused at one of ten moments of a failover, and another one takes over. No write
  * of the paused instance may take effect when it continues.
  */
-@Tag("full")
+@Tag("critical")
 class PausedInstanceE2E {
 
   private static final String NAMESPACE = "production";
@@ -79,9 +79,21 @@ class PausedInstanceE2E {
     }
   }
 
+  /** The paused instance holds a decision that would be harmful once the failover has ended. */
   @ParameterizedTest
-  @ValueSource(strings = {"Closing", "StoppingVMs", "Proving", "Granting", "StartingVMs"})
-  void on_the_way(String step) {
+  @ValueSource(strings = {"StoppingVMs", "Granting"})
+  void while_it_stops_the_source_or_transfers_ownership(String step) {
+    pausedAt(step);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Closing", "Proving", "StartingVMs"})
+  @Tag("shard-1")
+  void at_the_other_steps(String step) {
+    pausedAt(step);
+  }
+
+  private void pausedAt(String step) {
     Move move = move(in, "at-" + step.toLowerCase(Locale.ROOT));
     asleep(in, step, move, move::request, () -> {});
     move.completes();
@@ -89,6 +101,7 @@ class PausedInstanceE2E {
 
   /** The order waits for a site that does not answer. */
   @Test
+  @Tag("shard-1")
   void before_it_begins() {
     Move move = move(in, "at-the-check");
     KubernetesApiServer silent = in.world.apiServer(move.target());
@@ -98,6 +111,7 @@ class PausedInstanceE2E {
   }
 
   @Test
+  @Tag("shard-1")
   void while_it_is_rolled_back() {
     Move move = toDr("at-the-way-back");
     in.primary.ok("annotate", "vmi", VM, "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
@@ -112,6 +126,7 @@ class PausedInstanceE2E {
   }
 
   @Test
+  @Tag("shard-1")
   void while_drbds_taints_are_removed() {
     Move move = toDr("at-the-taints");
     DrbdWorld drbd = in.world.drbd();
@@ -135,6 +150,7 @@ class PausedInstanceE2E {
 
   /** The failover has ended, but its lock could not be released yet. */
   @Test
+  @Tag("shard-1")
   void before_the_lock_is_released() {
     Move move = move(in, "at-the-release");
     Faults faults = in.world.apiServer("cluster3").faults();
@@ -164,6 +180,7 @@ class PausedInstanceE2E {
   }
 
   @Test
+  @Tag("shard-1")
   void while_it_waits_for_a_human() {
     try (FailoverWorld other = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
       protect(other);
@@ -279,6 +296,7 @@ class PausedInstanceE2E {
             .extracting(HistoryEntry::verb, HistoryEntry::resource, HistoryEntry::name)
             .isEmpty();
       }
+      assertThat(in.world.drbd().doubleUses()).as("open at both sites").isEmpty();
     } finally {
       // A new run may act again, which the next round checks.
       signal("KILL", sleeper);

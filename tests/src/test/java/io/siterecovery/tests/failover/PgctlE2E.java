@@ -9,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Manages a group with pgctl, and compares what it prints with the clusters. */
+@Tag("shard-3")
 class PgctlE2E {
 
   private static final String NAMESPACE = "dr-system";

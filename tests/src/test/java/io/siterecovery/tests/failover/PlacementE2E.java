@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** VMs whose disks can be used from any node run on the nodes that hold their replicas. */
+@Tag("shard-1")
 class PlacementE2E {
 
   private static final String NAMESPACE = "production";

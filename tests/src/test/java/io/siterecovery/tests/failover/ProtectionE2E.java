@@ -14,10 +14,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.sandbox.quickstart.ProtectionManifests;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM on ordinary disks is replicated by the DRBD Operator. Its guest never loses a write. */
+@Tag("shard-3")
 class ProtectionE2E {
 
   private static final String[] STEPS = {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many groups move during random faults. A seed determines the faults and their times. */
-@Tag("lengthy")
+@Tag("shard-2")
 class RandomFaultsE2E {
 
   private static final List<Trouble> FAULTS = List.of(Trouble.values());
@@ -38,8 +38,8 @@ class RandomFaultsE2E {
     move(3, new Random(6));
   }
 
-  @Tag("full")
   @Test
+  @Tag("campaign")
   void fifty_failovers_with_faults_end_correctly() {
     move(50, new Random(50));
   }

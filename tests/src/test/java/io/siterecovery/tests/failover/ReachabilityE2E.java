@@ -27,12 +27,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A client follows the shipped example through a real DNS server. Each test goes on from the last.
  */
 @Stepwise
+@Tag("shard-1")
 class ReachabilityE2E {
 
   private static final String NAMESPACE = "production";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * sites. Each test goes on from the last.
  */
 @Stepwise
-@Tag("lengthy")
+@Tag("shard-1")
 class RealServicesIT {
 
   private static final String NAMESPACE = "tenant-1";

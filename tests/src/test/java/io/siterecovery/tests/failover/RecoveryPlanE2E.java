@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * The hooks are the shipped examples, which really run and call a server of this test.
  */
 @Stepwise
+@Tag("shard-4")
 class RecoveryPlanE2E {
 
   private static final String VMS = "production";
@@ -204,7 +205,6 @@ class RecoveryPlanE2E {
   /** It waits for the next full minute. */
   @Test
   @Order(3)
-  @Tag("full")
   void a_schedule_creates_a_test() {
     in.quorum.apply(
         """

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +30,7 @@ import org.junit.jupiter.api.Test;
  * Runs the commands of the product documents in a shell, as printed. Exactly those that {@code
  * docs/differences.md} lists must fail.
  */
-@Order(1)
-@Tag("lengthy")
+@Tag("shard-3")
 class ReferenceCommandsE2E {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

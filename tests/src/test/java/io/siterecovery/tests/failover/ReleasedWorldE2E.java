@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The control plane takes over the objects and topics of the last release, in the middle of a
  * failover.
  */
+@Tag("critical")
 class ReleasedWorldE2E {
 
   private static final Path RECORDED = Path.of("src/test/resources/released/world");
@@ -71,7 +72,6 @@ class ReleasedWorldE2E {
   }
 
   @Test
-  @Tag("lengthy")
   void is_taken_over_from_format_8_too() throws IOException {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED.resolveSibling("world-format-8"), VMS);

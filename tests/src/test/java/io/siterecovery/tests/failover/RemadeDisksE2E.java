@@ -14,10 +14,12 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM is created again under its old names. Failovers must move its new disk. */
+@Tag("shard-3")
 class RemadeDisksE2E {
 
   private static final String NAMESPACE = "production";

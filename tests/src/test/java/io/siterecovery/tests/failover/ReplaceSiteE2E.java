@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The primary site is destroyed. An operator follows the runbook up to the failback. */
-@Tag("lengthy")
+@Tag("shard-4")
 class ReplaceSiteE2E {
 
   private static final String NAMESPACE = "production";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The active site is lost while the other one is still being resynced. */
-@Tag("lengthy")
+@Tag("shard-1")
 class ResyncLossE2E {
   private static final String VM = "tiebreaker-primary";
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * A site is lost, and returns while no process of Site Recovery runs. Its API server still intends
  * to run the VM that has failed over, and DRBD accepts a second Primary for a ReadWriteMany disk.
  */
-@Tag("essential")
+@Tag("critical")
 class ReturningSiteE2E {
 
   private static final String NAMESPACE = "production";

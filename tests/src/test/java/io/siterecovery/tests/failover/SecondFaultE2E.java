@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * tests share a world of their own, and each but the last leaves all groups at the primary site.
  */
 @Stepwise
+@Tag("shard-3")
 class SecondFaultE2E {
   private static final String NS = "production";
   private static final Pattern PROMOTION =

@@ -69,14 +69,6 @@ final class SharedWorld<W extends AutoCloseable>
     return (spoils ? 1 : 0) - (needsUnused ? 1 : 0);
   }
 
-  /** Starts and prepares the world for a later class, unless it is running. It stays unused. */
-  void startEarly(ExtensionContext context, Consumer<W> prepare) {
-    Slot slot = slot(context);
-    if (slot.world == null) {
-      prepare.accept(runningOrNew(slot));
-    }
-  }
-
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == kind.type();

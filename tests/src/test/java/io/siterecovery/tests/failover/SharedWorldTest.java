@@ -168,7 +168,7 @@ class SharedWorldTest {
 
     @Test
     @Order(2)
-    @Tag("full")
+    @Tag("campaign")
     void optional() {
       LOG.add("optional");
     }

@@ -9,17 +9,15 @@ import org.junit.jupiter.api.Test;
  * The web page and its server with a stand-in for the onboarding API, which can cause rare states.
  * {@link OnboardedPageE2E} uses the real one.
  */
-@Tag("lengthy")
+@Tag("shard-2")
 class SiteManagerE2E {
 
   @Test
-  @Tag("full")
   void the_console_shows_the_true_state_and_accepts_requests() throws Exception {
     run("urls", "viewer", "cancel", "silence", "clock", "text");
   }
 
   @Test
-  @Tag("full")
   void seven_tabs_a_proxy_and_an_expired_token() throws Exception {
     run("tabs", "proxy", "expiry");
   }

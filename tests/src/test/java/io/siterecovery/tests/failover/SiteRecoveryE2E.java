@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * {@code pgctl status} prints. The tests share a world, and each begins with a failback.
  */
 @Stepwise
+@Tag("critical")
 class SiteRecoveryE2E {
 
   private static final String EXAMPLE = "../sandbox/src/main/resources/example/";

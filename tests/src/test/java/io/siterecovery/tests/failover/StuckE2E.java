@@ -15,10 +15,12 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM or the replication prevents a planned failover. The status names the cause. */
+@Tag("shard-2")
 class StuckE2E {
 
   private static final String QUORUM = "dr-prod";

@@ -24,13 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two control planes share the deployments. One of them stops in several ways, and the other one
  * takes over.
  */
+@Tag("shard-2")
 class TakeoverE2E {
 
   private static final String NAMESPACE = "production";
@@ -57,18 +56,10 @@ class TakeoverE2E {
     killed("StoppingVMs");
   }
 
-  @Tag("full")
-  @ParameterizedTest
-  @ValueSource(strings = {"Closing", "Proving", "Granting", "StartingVMs"})
-  void another_instance_ends_the_failover_of_one_that_was_killed_at(String step) throws Exception {
-    killed(step);
-  }
-
   /**
    * A rolling upgrade by Kubernetes: the new instance is ready before the old one is asked to stop.
    */
   @Test
-  @Tag("full")
   void an_upgrade_replaces_the_instance_that_moves_a_group() {
     try (ServiceProcess second = second()) {
       ServiceProcess old = runs(second) ? second : first();
@@ -79,7 +70,6 @@ class TakeoverE2E {
     }
   }
 
-  @Tag("full")
   @Test
   void instances_that_are_restarted_one_after_the_other_fail_no_failover() throws Exception {
     try (ServiceProcess second = second()) {

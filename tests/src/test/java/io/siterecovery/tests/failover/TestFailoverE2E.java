@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Test failovers, as the product documents print them. */
+@Tag("shard-4")
 class TestFailoverE2E {
 
   private static final String PRINTED =
@@ -158,7 +159,6 @@ class TestFailoverE2E {
 
   /** Faults that leave disks suspended. Production must take writes again. */
   @ParameterizedTest
-  @Tag("full")
   @EnumSource(
       value = InjectedFault.class,
       names = {"REFUSED_BY_A_NODE", "DIES_HALFWAY"})
@@ -172,7 +172,6 @@ class TestFailoverE2E {
   }
 
   @Test
-  @Tag("full")
   void tests_that_are_requested_at_once_take_turns() {
     String brief = PRINTED.replace("Manual", "Automatic");
     in.dr.apply(brief + "---\n" + brief.replace("validate-web-tier", "second"));

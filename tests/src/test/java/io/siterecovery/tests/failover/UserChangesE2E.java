@@ -8,14 +8,12 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What users create and edit at either site is neither deleted nor reverted. */
-@Order(1)
-@Tag("lengthy")
+@Tag("shard-3")
 class UserChangesE2E {
 
   private static final String NAMESPACE = "production";

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * group's release, so the runs of a test overlap. The world is its own, because the tests compare
  * all of its objects before and after.
  */
+@Tag("shard-3")
 class VerifyE2E {
 
   private static final String LINSTOR = "prod -n production --storage-class linstor-geo";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the pages of {@code bin/help} with the commands. The scripts print these pages without
  * building anything.
  */
-@Tag("thorough")
+@Tag("critical")
 class HelpPagesTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive of "mvn package" without checkout or Maven, and a clone of the repository. */
+@Tag("shard-4")
 class ArchiveIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -59,7 +60,6 @@ class ArchiveIT {
   }
 
   /** The quickstart of a clone first builds everything. */
-  @Tag("full")
   @Test
   void a_clone_runs_the_quickstart() throws Exception {
     run(0, dir, "git", "clone", "--quiet", ROOT.toUri().toString(), "a clone");

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Installs the charts with the real helm on an API server that refuses everything that a real one
  * refuses.
  */
+@Tag("shard-2")
 class ChartsIT {
 
   private static final String CHARTS = Path.of("..", "charts").toAbsolutePath().toString() + "/";

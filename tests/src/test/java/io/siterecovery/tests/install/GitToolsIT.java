@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The settings of docs/gitops.md, at a site whose group runs at the other one: Git still wants the
  * VM running, and has something else to change.
  */
+@Tag("shard-2")
 class GitToolsIT {
 
   private static final Path HOME = Path.of("..").toAbsolutePath().normalize();

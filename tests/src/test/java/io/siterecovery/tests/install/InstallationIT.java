@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/operations.md, on three clusters without any part of Site Recovery. These have Kubernetes'
  * own programs, or embedded API servers where those cannot be installed.
  */
-@Tag("lengthy")
+@Tag("critical")
 class InstallationIT {
 
   private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
@@ -67,7 +67,7 @@ class InstallationIT {
   }
 
   @Test
-  @Tag("full")
+  @Tag("shard-4")
   void after_the_end_a_backup_is_restored_and_all_is_installed_again() throws Exception {
     checks = true;
     type(

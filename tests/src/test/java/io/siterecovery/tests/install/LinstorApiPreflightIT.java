@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the preflight, with the tenant-manager's role, on the shipped class without Piraeus. */
+@Tag("shard-4")
 class LinstorApiPreflightIT {
 
   private static final String CHECKED =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
 @Stepwise
-@Tag("lengthy")
+@Tag("shard-4")
 class LinstorIT {
 
   private static final String PAGE = "docs/linstor.md";
@@ -124,7 +124,6 @@ class LinstorIT {
 
   @Test
   @Order(3)
-  @Tag("full")
   void check_mode_changes_nothing() throws Exception {
     List<Long> before = writes();
     playbook("--check --diff");
@@ -170,7 +169,6 @@ class LinstorIT {
 
   @Test
   @Order(6)
-  @Tag("full")
   void a_second_run_keeps_what_an_administrator_changed() throws Exception {
     kubectl(
         "cluster1",

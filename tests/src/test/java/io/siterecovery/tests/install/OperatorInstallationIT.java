@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Types the commands of docs/drbd-operator.md, and runs both of the operator's pods from its image.
  * The node has no DRBD, which is the first thing that a user has to be told.
  */
+@Tag("shard-2")
 class OperatorInstallationIT {
 
   private static final String OBJECTS =

@@ -10,10 +10,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release cannot lack the web page, and a developer's build says why it does. */
+@Tag("shard-2")
 class PageBuildIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

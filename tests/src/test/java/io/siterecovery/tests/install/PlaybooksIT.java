@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs the other playbook.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("shard-2")
 class PlaybooksIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -129,7 +130,6 @@ class PlaybooksIT {
   /** Pods are not started: Deployments are reported as ready, and their work is done here. */
   @Test
   @Order(3)
-  @Tag("full")
   void the_model_of_the_drbd_operator_is_installed() throws Exception {
     HelmCli.of(HelmCli.Release.HELM_3, home, "")
         .type("helm uninstall other --kubeconfig ~/.kube/config-cluster1 -n elsewhere");
@@ -189,7 +189,6 @@ class PlaybooksIT {
 
   @Test
   @Order(4)
-  @Tag("full")
   void a_second_run_changes_nothing() throws Exception {
     assertThat(installOperatorModel(SERVERS.get(2))).contains("changed=0");
   }
@@ -197,7 +196,6 @@ class PlaybooksIT {
   /** It is not told again what the installation was told, such as the registry. */
   @Test
   @Order(5)
-  @Tag("full")
   void the_repair_of_a_sound_cluster_changes_nothing() throws Exception {
     String printed =
         PrintedCommands.of("docs/install.md")
@@ -213,7 +211,6 @@ class PlaybooksIT {
   /** A user has applied the definitions before, without Helm's labels. */
   @Test
   @Order(6)
-  @Tag("full")
   void on_two_clusters_the_control_plane_runs_at_the_dr_site() throws Exception {
     prepareSites(SERVERS.subList(3, 5), "cluster5");
     kubectl("cluster5", "apply -f resource-model/crds");

@@ -3,8 +3,10 @@ package io.siterecovery.tests.kafka;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
 /** The contract with Kafka's own image, if a container engine is available. */
+@Tag("shard-4")
 class ContainerKafkaContractIT extends KafkaContract {
   @Override
   TestKafka start(Path dir) {

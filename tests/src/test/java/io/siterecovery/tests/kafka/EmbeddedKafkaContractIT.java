@@ -2,8 +2,10 @@ package io.siterecovery.tests.kafka;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** The contract with the sandbox's broker, which the end-to-end tests always use. */
+@Tag("shard-4")
 class EmbeddedKafkaContractIT extends KafkaContract {
   @Override
   TestKafka start(Path dir) {

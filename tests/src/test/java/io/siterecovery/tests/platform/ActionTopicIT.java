@@ -24,10 +24,12 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may send DRBD actions, at a real broker with the ACLs that the tenant-manager creates. */
+@Tag("shard-3")
 class ActionTopicIT {
 
   private static final String SITE = "0123456789ab";

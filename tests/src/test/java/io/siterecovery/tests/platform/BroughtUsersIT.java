@@ -32,10 +32,12 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tenant-manager where Kafka has other users than it can create, and where it can. */
+@Tag("shard-3")
 class BroughtUsersIT {
 
   private static final String PLATFORM = "site-recovery";

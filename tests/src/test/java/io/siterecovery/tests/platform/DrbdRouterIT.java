@@ -18,9 +18,11 @@ import io.siterecovery.tests.platform.TwoSites.Reading;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The router passes the reports of node agents to deployments. */
+@Tag("shard-3")
 class DrbdRouterIT extends WatchersScene {
 
   private long sequence;

@@ -33,6 +33,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosted brokers, which permit us to create topics with some settings, but neither users nor rights
  * nor quotas.
  */
+@Tag("shard-3")
 class HostedKafkaIT {
 
   /** Refuses a setting that only some providers take. */

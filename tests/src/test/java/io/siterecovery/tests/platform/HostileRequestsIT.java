@@ -40,10 +40,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hostile orders are refused with a reason. They have no effect and use few resources. */
+@Tag("shard-3")
 class HostileRequestsIT {
 
   private static final ResourceKind CLUSTER_ROLE_BINDING =

@@ -24,10 +24,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The findings of a preflight about LINSTOR, with Pods as Piraeus makes them. */
+@Tag("shard-3")
 class InspectionIT {
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);

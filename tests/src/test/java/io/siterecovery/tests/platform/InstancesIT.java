@@ -34,10 +34,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several control planes share the deployments through one broker. */
+@Tag("shard-3")
 class InstancesIT {
 
   private static final String POOL = "site-recovery.control-plane";

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Creates and removes a deployment, and kills the responsible process at one write after another.
  */
+@Tag("shard-3")
 class InterruptedOnboardingIT {
 
   private static final String PLATFORM = "site-recovery";
@@ -106,14 +107,13 @@ class InterruptedOnboardingIT {
   }
 
   @Test
-  @Tag("full")
   void at_whichever_write_the_steward_dies_the_end_is_the_same() throws Exception {
     diesAtEach(7, death -> death % 2 == 0);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("full")
+  @Tag("campaign")
   void at_every_single_write(boolean thatIsDone) throws Exception {
     diesAtEach(1, _ -> thatIsDone);
   }

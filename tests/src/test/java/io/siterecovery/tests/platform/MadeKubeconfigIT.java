@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Creates kubeconfigs in each way that docs/onboarding.md shows, starting from a kubeconfig that is
  * refused.
  */
+@Tag("shard-3")
 class MadeKubeconfigIT {
 
   private static final JsonMapper JSON = JsonMapper.builder().build();

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Failover or TestFailover names its true orderer, or none. */
+@Tag("shard-3")
 class OrdererPolicyIT {
 
   private static final String MARK =

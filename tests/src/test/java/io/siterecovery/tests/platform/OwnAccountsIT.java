@@ -33,6 +33,7 @@ import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosted brokers with accounts of their own. They grant rights to these alone, and take users that
  * they never let in.
  */
+@Tag("shard-3")
 class OwnAccountsIT {
 
   /** Refuses rights for a user that is no account. */

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Service modules that were written against earlier commits compile and run unchanged. Each one
  * calls the platform and stores what it got in a ConfigMap.
  */
+@Tag("critical")
 class ReleasedModulesIT {
 
   /** They are text files, so that no tool compiles or refactors them with the project. */

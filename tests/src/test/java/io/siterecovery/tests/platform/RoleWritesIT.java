@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** With the shipped roles and policies, no user acts in another's name or for the platform. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("shard-3")
 class RoleWritesIT {
 
   private static final String HOME = "dr-prod";

@@ -28,10 +28,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A deployment was removed while its control plane could not release its groups. */
+@Tag("shard-3")
 class SiteLeftoversIT {
 
   @TempDir Path dir;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Facts about the objects of both sites. */
-@Tag("essential")
+@Tag("shard-3")
 class WatchersIT extends WatchersScene {
 
   @Test

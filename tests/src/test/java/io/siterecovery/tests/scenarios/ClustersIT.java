@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** {@code bin/scenarios --clusters}, which knows the sandbox only by kubeconfigs and commands. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("shard-4")
 class ClustersIT {
 
   private static final Path HOME = requireNonNull(Path.of("").toAbsolutePath().getParent());

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripted scenarios, on the model, which has no live migration. */
+@Tag("shard-4")
 class ScenariosIT {
 
   @Test

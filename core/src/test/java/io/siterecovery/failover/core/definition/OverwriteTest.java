@@ -181,7 +181,7 @@ class OverwriteTest extends DefinitionScene {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("critical")
     void a_routes_certificate_follows_its_original_only_when_it_is_renewed(@TempDir Path folder)
         throws Exception {
       PrivateCa ca = new PrivateCa(folder);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
  * the inputs are checked too: all vary, they produce every reason, and no transition is so rare
  * that another like it could be missed.
  */
-@Tag("thorough")
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("critical")
 class StateDiagramTest {
 
   private static final Path PAGE = Path.of("..", "docs", "safety.md");

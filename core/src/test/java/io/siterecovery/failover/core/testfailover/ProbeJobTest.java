@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
+@Tag("shard-1")
 class ProbeJobTest {
 
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
