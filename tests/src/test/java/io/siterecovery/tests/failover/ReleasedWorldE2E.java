@@ -63,6 +63,7 @@ class ReleasedWorldE2E {
   }
 
   @Test
+  @Tag("shard-4")
   void is_taken_over_from_format_9_too() throws IOException {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED.resolveSibling("world-format-9"), ALL_VMS);
@@ -72,6 +73,7 @@ class ReleasedWorldE2E {
   }
 
   @Test
+  @Tag("shard-4")
   void is_taken_over_from_format_8_too() throws IOException {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED.resolveSibling("world-format-8"), VMS);
@@ -80,6 +82,7 @@ class ReleasedWorldE2E {
   }
 
   @Test
+  @Tag("shard-4")
   void is_taken_over_from_the_first_format_too(FailoverWorld in) throws IOException {
     takesOver(in, RECORDED.resolveSibling("world-format-1"), VMS);
   }

@@ -91,6 +91,7 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(2)
+  @Tag("shard-3")
   void the_source_is_lost_after_a_planned_run_has_committed() {
     assertThat(pgctl.type("plan run shop --name evacuate --yes").code()).isEqualTo(6);
     losePrimary();
@@ -101,6 +102,7 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(3)
+  @Tag("shard-3")
   void the_source_is_lost_before_a_planned_run_has_committed() {
     in.primary.ok(
         "annotate", "vmi", "vm-database", "-n", "default", WorkloadPlayers.HANGS + "=yes");
@@ -122,6 +124,7 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(4)
+  @Tag("shard-2")
   void the_plan_is_followed_after_a_restart_with_an_empty_kafka() {
     in.world.controlPlane().kill();
     in.world.powerOff("cluster1");
@@ -136,6 +139,7 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(5)
+  @Tag("shard-2")
   void force_start_follows_the_stages_without_the_quorum_cluster() {
     in.dr.ok(
         "wait",
