@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MetersTest {
 
   private static final String REGENERATE =
-      "mvn -pl platform -am test -Dtest=MetersTest -Dmetrics.write=true"
-          + " -Dsurefire.failIfNoSpecifiedTests=false";
+      "mvn -pl platform -am test -Dtest=MetersTest -Dmetrics.write=true";
 
   @Test
   void the_page_is_the_table() throws IOException {

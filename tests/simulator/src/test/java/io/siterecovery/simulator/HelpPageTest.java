@@ -16,8 +16,7 @@ class HelpPageTest {
 
   private static final Path PAGE = Path.of("../../bin/help/simulate.txt");
   private static final String WRITE =
-      "mvn -pl tests/simulator test -Dtest=HelpPageTest -Dsurefire.failIfNoSpecifiedTests=false"
-          + " -Dhelp.write=true";
+      "mvn -pl tests/simulator test -Dtest=HelpPageTest -Dhelp.write=true";
 
   @Test
   void it_is_what_the_program_says() throws IOException {

@@ -3,7 +3,7 @@ package io.siterecovery.simulator;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Runs schedules for the first tier of tests. Schedules with lost sites take too long for it. */
+/** Runs schedules in {@code mvn verify}. Schedules with lost sites take too long for it. */
 class SampleTest {
 
   private static final int SCHEDULES = 200;

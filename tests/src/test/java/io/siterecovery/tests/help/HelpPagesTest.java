@@ -27,8 +27,7 @@ class HelpPagesTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Path PAGES = ROOT.resolve("bin/help");
   private static final String WRITE =
-      "mvn -pl tests -am test -Dtest=HelpPagesTest -Dsurefire.failIfNoSpecifiedTests=false"
-          + " -Dhelp.write=true";
+      "mvn -pl tests -am test -Dtest=HelpPagesTest -Dhelp.write=true";
 
   /** This page has a test in its own module. */
   private static final String SIMULATE = "simulate";

@@ -21,8 +21,7 @@ class ChartFilesTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final boolean WRITE = Boolean.getBoolean("charts.write");
   private static final String HOW =
-      "write it anew with: mvn -pl tests -am test -Dtest=ChartFilesTest"
-          + " -Dsurefire.failIfNoSpecifiedTests=false -Dcharts.write=true";
+      "write it anew with: mvn -pl tests -am test -Dtest=ChartFilesTest -Dcharts.write=true";
   private static final String BEGIN = "<!-- values -->\n";
   private static final String END = "<!-- end of values -->";
 

@@ -16,8 +16,7 @@ class ReleasedSurfacesTest {
   private static final Path RELEASED = Path.of("src/test/resources/released");
   private static final Path ROOT = Path.of(System.getProperty("released.root", ".."));
   private static final String RELEASE =
-      "mvn -pl tests -am test -Dtest=ReleasedSurfacesTest"
-          + " -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.write=true";
+      "mvn -pl tests -am test -Dtest=ReleasedSurfacesTest -Dreleased.write=true";
 
   enum Public {
     CRDS,
