@@ -19,12 +19,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the simulated lines with those of real kernels: each kind of line has the same keys in
  * the same order.
  */
+@Tag("shard-2")
 class GenuineLinesTest {
 
   private static final Path TRANSCRIPTS = Path.of("../drbd-agent/src/test/resources/transcripts");
