@@ -73,6 +73,8 @@
     <output.folder>target</output.folder>
     <!-- Tests start about a hundred JVMs, which load only classes compiled by javac. -->
     <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quick.start>
+    <!-- See the sandbox's ClassCache. The path is relative, because the launchers split their options at spaces. -->
+    <class.cache>-Dsandbox.classCache=target</class.cache>
     <!-- Page faults are expensive in virtual machines. This option is Linux-only and may be rejected. -->
     <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
   </properties>
@@ -200,15 +202,16 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} ${class.cache} @{coverage.agent}</argLine>
             <environmentVariables>
               <!-- Most test processes exit before early JIT compilation pays off. -->
               <SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS>
+              <SITE_RECOVERY_SANDBOX_JAVA_OPTIONS>${quick.start} ${huge.pages} ${class.cache}</SITE_RECOVERY_SANDBOX_JAVA_OPTIONS>
+              <!-- kubectl, Helm and the API servers collect garbage less often. -->
+              <GOGC>300</GOGC>
               <!-- A launcher that rebuilds deletes the libraries that parallel tests are using. -->
               <SITE_RECOVERY_SKIP_BUILD>1</SITE_RECOVERY_SKIP_BUILD>
             </environmentVariables>
-            <!-- Relative to the module, because the launchers split their options at spaces. -->
-            <systemPropertyVariables><sandbox.classCache>target</sandbox.classCache></systemPropertyVariables>
             <skipITs>${skipTests}</skipITs>
             <groups>${integration.tests}</groups>
             <includes>

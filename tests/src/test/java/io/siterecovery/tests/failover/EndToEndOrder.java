@@ -14,9 +14,9 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * Sorts the classes so that they need the fewest worlds, or shuffles them if {@code order.seed} is
  * set. The order affects only the duration of a run.
  */
-final class EndToEndOrder implements ClassOrderer {
+public final class EndToEndOrder implements ClassOrderer {
 
-  static final String NAME = "io.siterecovery.tests.failover.EndToEndOrder";
+  public static final String NAME = "io.siterecovery.tests.failover.EndToEndOrder";
 
   /** These start last, because an idle world takes CPU time from tests that have their own. */
   private static final List<SharedWorld.Kind<?>> SHARED =

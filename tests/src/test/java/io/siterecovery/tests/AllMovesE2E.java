@@ -1,5 +1,6 @@
-package io.siterecovery.tests.failover;
+package io.siterecovery.tests;
 
+import io.siterecovery.tests.failover.EndToEndOrder;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.platform.suite.api.ConfigurationParameter;
 import org.junit.platform.suite.api.ExcludeClassNamePatterns;
@@ -12,5 +13,5 @@ import org.junit.platform.suite.api.Suite;
 @ConfigurationParameter(key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, value = EndToEndOrder.NAME)
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(".*E2E")
-@ExcludeClassNamePatterns({AllTroublesE2E.TROUBLES, ".*\\.All[A-Z]\\w+"})
+@ExcludeClassNamePatterns(AllTroublesE2E.TROUBLES)
 class AllMovesE2E {}

@@ -1,5 +1,6 @@
-package io.siterecovery.tests.failover;
+package io.siterecovery.tests;
 
+import io.siterecovery.tests.failover.EndToEndOrder;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.platform.suite.api.ConfigurationParameter;
 import org.junit.platform.suite.api.IncludeClassNamePatterns;

@@ -1,8 +1,8 @@
-package io.siterecovery.tests.failover;
+package io.siterecovery.tests;
 
+import io.siterecovery.tests.failover.EndToEndOrder;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.platform.suite.api.ConfigurationParameter;
-import org.junit.platform.suite.api.ExcludeClassNamePatterns;
 import org.junit.platform.suite.api.IncludeClassNamePatterns;
 import org.junit.platform.suite.api.SelectPackages;
 import org.junit.platform.suite.api.Suite;
@@ -15,5 +15,4 @@ import org.junit.platform.suite.api.Suite;
 @ConfigurationParameter(key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, value = EndToEndOrder.NAME)
 @SelectPackages("io.siterecovery.tests.failover")
 @IncludeClassNamePatterns(".*E2E")
-@ExcludeClassNamePatterns(".*\\.All[A-Z]\\w+")
 class EndToEndSuite {}
