@@ -1,17 +1,26 @@
 package io.siterecovery.simulator;
 
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs schedules in {@code mvn verify}. Schedules with lost sites take too long for it. */
+/** Runs the cheapest schedules, which lose no site. {@code mvn verify} runs the first of them. */
 class SampleTest {
 
-  private static final int SCHEDULES = 200;
+  @Test
+  void no_invariant_breaks_in_50_schedules() {
+    run(50);
+  }
 
   @Test
-  void no_invariant_breaks_in_the_first_schedules() {
+  @Tag("shard-2")
+  void no_invariant_breaks_in_200_schedules() {
+    run(200);
+  }
+
+  private static void run(int schedules) {
     Workers.check(
-        SCHEDULES,
+        schedules,
         Set.of(
             FaultKind.CALLS,
             FaultKind.CRASHES,
