@@ -15,5 +15,5 @@ import org.junit.platform.suite.api.Suite;
 class AllTroublesE2E {
 
   static final String TROUBLES =
-      ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledTestFailover|PausedInstance|Protection|RandomFaults|Reachability|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
+      ".*\\.(Automatic|Emergency|Interruptions|InvalidEdit|KilledProtection|KilledTestFailover|PausedInstance|Protection|RandomFaults|Reachability|ReleasedWorld|ResyncLoss|SecondFault|Stuck|Taints|Takeover|TestFailover|TwoClusters)E2E";
 }
