@@ -65,8 +65,6 @@
     <unit.tests>none()</unit.tests>
     <integration.tests>essential &amp; !campaign &amp; !(${any.shard})</integration.tests>
     <skipTests>false</skipTests>
-    <!-- -Plint checks the format. -->
-    <format.phase>none</format.phase>
     <!-- JaCoCo's agent, in the profile "coverage". -->
     <coverage.agent/>
     <!-- The class output directory. -Plint uses a separate one. -->
@@ -372,14 +370,11 @@
         </plugins>
       </build>
     </profile>
-    <!-- `mvn test-compile -Plint`: the formatter, and ErrorProne and NullAway, which take eight times as long as javac.
+    <!-- `mvn test-compile -Plint`: ErrorProne and NullAway, which take eight times as long as javac.
          Uses a separate output directory, so that already compiled classes are not skipped. -->
     <profile>
       <id>lint</id>
-      <properties>
-        <output.folder>target/lint</output.folder>
-        <format.phase>validate</format.phase>
-      </properties>
+      <properties><output.folder>target/lint</output.folder></properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -412,7 +407,7 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- The formatter itself needs a JDK >= 21 to run Maven; .ci/run gives it one. -->
+    <!-- `mvn spotless:check` and `spotless:apply`. The formatter itself needs a JDK >= 21 to run Maven; .ci/run gives it one. -->
     <profile>
       <id>format</id>
       <activation><jdk>[21,)</jdk></activation>
@@ -429,9 +424,6 @@
                 <removeUnusedImports/>
               </java>
             </configuration>
-            <executions>
-              <execution><phase>${format.phase}</phase><goals><goal>check</goal></goals></execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

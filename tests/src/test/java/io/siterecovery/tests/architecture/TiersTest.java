@@ -84,7 +84,8 @@ class TiersTest {
     for (Path folder : testFolders()) {
       try (Stream<Path> files = Files.walk(folder)) {
         files
-            .filter(file -> Stream.of(suffixes).anyMatch(s -> file.toString().endsWith(s + ".java")))
+            .filter(
+                file -> Stream.of(suffixes).anyMatch(s -> file.toString().endsWith(s + ".java")))
             .forEach(found::add);
       }
     }
