@@ -33,7 +33,7 @@ record Podman(Path dir) {
       events_logger="file"
       """;
 
-  /** Skips the test, with the reason, where no container runs. */
+  /** Skips the test, with the reason, where no container runs. In CI, fails it instead. */
   static Podman in(Path dir) throws Exception {
     Podman podman = new Podman(dir);
     Path docker = Files.createDirectories(dir.resolve("bin")).resolve("docker");
@@ -48,6 +48,9 @@ record Podman(Path dir) {
             .formatted(dir));
     Files.setPosixFilePermissions(docker, PosixFilePermissions.fromString("rwxr-xr-x"));
     String problem = podman.problem();
+    if (!problem.isEmpty() && Boolean.getBoolean("tools.required")) {
+      throw new AssertionError("The installation needs podman (Debian: podman, runc): " + problem);
+    }
     if (!problem.isEmpty()) {
       System.err.println(
           "SKIPPED: no pod is started from the images, and the installation is not"
