@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -48,6 +49,10 @@ public final class Deployments {
   private final SortedMap<String, JsonNode> namespaces = new ConcurrentSkipListMap<>();
   private final SortedMap<String, JsonNode> zones = new ConcurrentSkipListMap<>();
   private final SortedMap<String, JsonNode> requests = new ConcurrentSkipListMap<>();
+
+  /** Deployments whose zone has been deleted, while their Namespace still exists. */
+  private final Set<String> removed = ConcurrentHashMap.newKeySet();
+
   private final Set<Map<String, JsonNode>> listedKinds =
       Collections.newSetFromMap(new IdentityHashMap<>());
   private final List<Watch> watches = new ArrayList<>();
@@ -77,6 +82,11 @@ public final class Deployments {
               Optional<String> deployment(JsonNode object) {
                 return deploymentOf(name(object));
               }
+
+              @Override
+              void deleted(String deployment) {
+                removed.remove(deployment);
+              }
             }));
     watches.add(
         quorum.follow(
@@ -87,6 +97,13 @@ public final class Deployments {
               @Override
               Optional<String> deployment(JsonNode object) {
                 return deploymentOf(object.at("/metadata/namespace").asText());
+              }
+
+              @Override
+              void deleted(String deployment) {
+                if (namespaces.containsKey(deployment)) {
+                  removed.add(deployment);
+                }
               }
             }));
     watches.add(
@@ -173,12 +190,24 @@ public final class Deployments {
 
   /**
    * Whether no deployment uses a physical cluster. A deployment whose zone does not name both
-   * clusters yet may use any.
+   * clusters yet may use any, and so may one whose zone is still to come.
    */
   boolean isUnused(String site) {
-    return allZones()
-        .map(Deployments::sites)
-        .noneMatch(used -> used.size() < SiteRole.values().length || used.contains(site));
+    return namespaces.entrySet().stream().noneMatch(one -> awaitsZone(one.getKey(), one.getValue()))
+        && allZones()
+            .map(Deployments::sites)
+            .noneMatch(used -> used.size() < SiteRole.values().length || used.contains(site));
+  }
+
+  /**
+   * Velero restores Namespaces, Secrets and pods before custom resources, so this process can start
+   * before the zones are back. If it then removed the agents' credential, the agents could not log
+   * in until someone had copied a new one to their site.
+   */
+  private boolean awaitsZone(String deployment, JsonNode namespace) {
+    return !zones.containsKey(deployment)
+        && !removed.contains(deployment)
+        && !isBeingDeleted(namespace);
   }
 
   /**
@@ -213,6 +242,8 @@ public final class Deployments {
 
     abstract Optional<String> deployment(JsonNode object);
 
+    void deleted(String deployment) {}
+
     @Override
     public void observed(GenericKubernetesResource object) {
       JsonNode tree = KubernetesJson.tree(object);
@@ -241,6 +272,7 @@ public final class Deployments {
       gone.ifPresent(
           deployment -> {
             objects.remove(deployment);
+            deleted(deployment);
             notifyChanged(deployment);
           });
     }

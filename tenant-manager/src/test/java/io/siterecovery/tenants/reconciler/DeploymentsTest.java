@@ -38,6 +38,34 @@ class DeploymentsTest {
         .contains("namespace shop of cluster east belongs to another deployment");
   }
 
+  @Test
+  void no_site_is_unused_while_a_restored_namespace_waits_for_its_zone() {
+    Deployments deployments = new Deployments(quorum(), "site-recovery");
+    deployments.follow(_ -> {}, () -> {});
+
+    observeNamespace("first", SHARED);
+    assertThat(deployments.isUnused(EDITED)).isFalse();
+
+    observeZone("first", SHARED);
+    assertThat(deployments.isUnused(EDITED)).isTrue();
+    assertThat(deployments.isUnused(SHARED)).isFalse();
+  }
+
+  @Test
+  void a_namespace_that_outlives_its_zone_keeps_no_site_in_use_until_it_is_restored() {
+    Deployments deployments = new Deployments(quorum(), "site-recovery");
+    deployments.follow(_ -> {}, () -> {});
+    observeNamespace("first", SHARED);
+    observeZone("first", SHARED);
+
+    follower(ResourceKind.PROTECTION_ZONE).vanished("dr-first", "first");
+    assertThat(deployments.isUnused(SHARED)).isTrue();
+
+    follower(ResourceKind.NAMESPACE).vanished("", "dr-first");
+    observeNamespace("first", SHARED);
+    assertThat(deployments.isUnused(SHARED)).isFalse();
+  }
+
   /** A zone that requests the namespace shop. Of two such zones, the first by name gets it. */
   private void observeZone(String name, String primaryId) {
     ObjectNode zone = KubernetesJson.mapper().createObjectNode();
@@ -58,7 +86,11 @@ class DeploymentsTest {
   }
 
   private void observe(ResourceKind kind, ObjectNode object) {
-    Objects.requireNonNull(followers.get(kind)).observed(KubernetesJson.object(object));
+    follower(kind).observed(KubernetesJson.object(object));
+  }
+
+  private Follower follower(ResourceKind kind) {
+    return Objects.requireNonNull(followers.get(kind));
   }
 
   /** A cluster that only accepts watches. */

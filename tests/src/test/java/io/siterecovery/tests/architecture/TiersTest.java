@@ -29,24 +29,30 @@ class TiersTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "site loss, failover.EmergencyE2E, with",
+    "site loss, failover.EmergencyE2E, with_a_quorum",
+    "site loss with a confirmation, failover.EmergencyE2E, without_a_quorum",
     "recovery of a whole site, failover.SiteRecoveryE2E, a_lost_site_is_recovered",
     "automatic failover, failover.AutomaticE2E, one_lost_site_fails_over_after_the_delay",
     "a returning site, failover.ReturningSiteE2E, a_site_that_returns_without_agents",
     "a paused instance, failover.PausedInstanceE2E, while_it_stops_the_source",
     "the upgrade from the last release, failover.ReleasedWorldE2E, is_taken_over_as_it_is",
-    "the documented installation, install.InstallationIT, from_the_images"
+    "the documented installation, install.InstallationIT, from_the_images|after_the_end_a_backup"
   })
-  void every_build_tests(String risk, String className, String methodPrefix) throws Exception {
+  void every_build_tests(String risk, String className, String methodPrefixes) throws Exception {
     Class<?> type =
         Class.forName("io.siterecovery.tests." + className, false, getClass().getClassLoader());
     List<Method> methods =
         Stream.of(type.getDeclaredMethods())
-            .filter(method -> method.getName().startsWith(methodPrefix))
+            .filter(method -> method.getName().matches("(" + methodPrefixes + ").*"))
             .toList();
 
     assertThat(tags(type)).as(risk).containsExactly("critical");
-    assertThat(methods).as(risk).isNotEmpty().allSatisfy(test -> assertThat(tags(test)).isEmpty());
+    for (String shard : List.of("shard-1", "shard-2", "shard-3", "shard-4")) {
+      assertThat(methods)
+          .as("%s in %s", risk, shard)
+          .map(TiersTest::tags)
+          .anyMatch(tags -> tags.isEmpty() || (tags.contains(shard) && !tags.contains("campaign")));
+    }
   }
 
   @Test

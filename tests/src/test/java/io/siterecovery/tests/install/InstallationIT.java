@@ -61,7 +61,11 @@ class InstallationIT {
     vertx.close().await(10, TimeUnit.SECONDS);
   }
 
+  /** In the fourth shard, the next test takes the same steps first. */
   @Test
+  @Tag("shard-1")
+  @Tag("shard-2")
+  @Tag("shard-3")
   void from_the_images_to_the_first_failover_an_upgrade_and_the_end() throws Exception {
     type((_, _) -> {});
   }
@@ -258,6 +262,7 @@ class InstallationIT {
     HelmCli primary = clusters.getFirst();
     String guests = "kubectl get vmi -n staging -o jsonpath='{.items[*].metadata.uid}'";
     String before = primary.type(guests);
+    backup.restoreNamespace(clusters.getLast(), dir);
     clusters
         .getLast()
         .type(

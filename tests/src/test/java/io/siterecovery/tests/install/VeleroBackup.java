@@ -66,7 +66,18 @@ record VeleroBackup(String namespace, List<JsonNode> objects) {
             .formatted(namespace));
   }
 
+  /** Velero restores the Namespace before any pod. */
+  void restoreNamespace(HelmCli cluster, Path dir) throws Exception {
+    assertThat(create(objects.subList(0, 1), cluster, dir)).contains(namespace + " created");
+  }
+
   void restore(HelmCli cluster, Path dir) throws Exception {
+    assertThat(create(objects, cluster, dir).lines())
+        .allMatch(line -> line.endsWith(" created") || line.endsWith(" already exists"))
+        .anyMatch(line -> line.startsWith("groupownership"));
+  }
+
+  private static String create(List<JsonNode> objects, HelmCli cluster, Path dir) throws Exception {
     ObjectNode list = JSON.createObjectNode().put("apiVersion", "v1").put("kind", "List");
     for (JsonNode object : objects) {
       ObjectNode restored = object.deepCopy();
@@ -79,8 +90,6 @@ record VeleroBackup(String namespace, List<JsonNode> objects) {
       list.withArray("items").add(restored);
     }
     Path file = Files.writeString(dir.resolve("backup.json"), list.toString());
-    assertThat(cluster.type("kubectl create -f " + file + " 2>&1 || true").lines())
-        .allMatch(line -> line.endsWith(" created") || line.endsWith(" already exists"))
-        .anyMatch(line -> line.startsWith("groupownership"));
+    return cluster.type("kubectl create -f " + file + " 2>&1 || true");
   }
 }
