@@ -22,7 +22,8 @@ final class HelmCli {
     }
   }
 
-  private static final long TIMEOUT_SECONDS = 600;
+  /** Only detects a hang. A playbook takes up to ten minutes while other tests share the cores. */
+  private static final long TIMEOUT_SECONDS = 1_200;
 
   private final Path helm;
   private final Path home;

@@ -291,7 +291,7 @@ class PlaybooksIT {
     environment.put("HOME", home.toString());
     environment.put("ANSIBLE_NOCOLOR", "1");
     Process process = builder.start();
-    if (!process.waitFor(8, TimeUnit.MINUTES)) {
+    if (!process.waitFor(20, TimeUnit.MINUTES)) {
       process.destroyForcibly().waitFor();
     }
     String message = Files.readString(out, StandardCharsets.UTF_8);
