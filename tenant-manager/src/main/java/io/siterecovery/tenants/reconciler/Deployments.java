@@ -84,8 +84,9 @@ public final class Deployments {
               }
 
               @Override
-              void deleted(String deployment) {
-                removed.remove(deployment);
+              public void vanished(String namespace, String name) {
+                deploymentOf(name).ifPresent(removed::remove);
+                super.vanished(namespace, name);
               }
             }));
     watches.add(
@@ -100,10 +101,9 @@ public final class Deployments {
               }
 
               @Override
-              void deleted(String deployment) {
-                if (namespaces.containsKey(deployment)) {
-                  removed.add(deployment);
-                }
+              public void vanished(String namespace, String name) {
+                deploymentOf(namespace).filter(namespaces::containsKey).ifPresent(removed::add);
+                super.vanished(namespace, name);
               }
             }));
     watches.add(
@@ -242,8 +242,6 @@ public final class Deployments {
 
     abstract Optional<String> deployment(JsonNode object);
 
-    void deleted(String deployment) {}
-
     @Override
     public void observed(GenericKubernetesResource object) {
       JsonNode tree = KubernetesJson.tree(object);
@@ -272,7 +270,6 @@ public final class Deployments {
       gone.ifPresent(
           deployment -> {
             objects.remove(deployment);
-            deleted(deployment);
             notifyChanged(deployment);
           });
     }
