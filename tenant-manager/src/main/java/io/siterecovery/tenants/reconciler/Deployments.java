@@ -102,7 +102,9 @@ public final class Deployments {
 
               @Override
               public void vanished(String namespace, String name) {
-                deploymentOf(namespace).filter(namespaces::containsKey).ifPresent(removed::add);
+                deploymentOf(namespace)
+                    .filter(one -> namespace(one).isPresent())
+                    .ifPresent(removed::add);
                 super.vanished(namespace, name);
               }
             }));
