@@ -43,6 +43,9 @@ public final class LockLease {
   /** Renewal interval. Readers treat the operation as dead once its Lease has expired. */
   private static final Duration RENEW_INTERVAL = Duration.ofSeconds(100);
 
+  /** The time for which a read of the ownership justifies writing the Lease. */
+  private static final Duration READ_VALID_FOR = Duration.ofSeconds(20);
+
   private record Published(String uid, Instant at, List<Watch> watches) {}
 
   private record LeaseRef(KubernetesApi cluster, String namespace, String name) {}
@@ -112,13 +115,20 @@ public final class LockLease {
   /**
    * Recreates a deleted Lease only if the operation still holds the lock. A paused instance may
    * observe the deletion before it observes the release.
+   *
+   * <p>It may also be paused during the read, while another instance ends the operation. A create
+   * has no precondition that could refuse the write, so an old answer is ignored. A request that
+   * was already on its way still arrives, and leaves a Lease that expires.
    */
   private void publishIfHeld(AcceptedFailover accepted, Published asked, Map<String, Object> spec) {
+    Instant expiry = Instant.now(ports.clock()).plus(READ_VALID_FOR);
     Urgency.TELLS
         .during(() -> ownerships.read(accepted.group()))
         .onSuccess(
             now -> {
-              boolean still = asked.equals(published.get(accepted.group()));
+              boolean still =
+                  asked.equals(published.get(accepted.group()))
+                      && Instant.now(ports.clock()).isBefore(expiry);
               if (still && now.filter(o -> isHeld(o, accepted)).isPresent()) {
                 Urgency.TELLS.during(() -> publish(accepted, asked.at(), spec));
               }

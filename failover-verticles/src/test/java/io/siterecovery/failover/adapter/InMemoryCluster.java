@@ -38,6 +38,7 @@ public final class InMemoryCluster implements KubernetesApi {
   private boolean refusesRequests;
   private int writes;
   private int reads;
+  private Runnable duringReads = () -> {};
   private Function<ServiceRequest, Future<ServiceAnswer>> service =
       request -> {
         throw new UnsupportedOperationException(request.path());
@@ -54,6 +55,11 @@ public final class InMemoryCluster implements KubernetesApi {
   /** Refuses reads of this kind, as for an account that may only write it. */
   public void hide(ResourceKind kind) {
     unreadable.add(kind);
+  }
+
+  /** Runs an action whenever an object is read, before the answer arrives. */
+  public void duringReads(Runnable action) {
+    duringReads = action;
   }
 
   void serveNo(ResourceKind kind) {
@@ -121,6 +127,7 @@ public final class InMemoryCluster implements KubernetesApi {
   public Future<Optional<GenericKubernetesResource>> get(
       ResourceKind kind, String namespace, String named) {
     reads++;
+    duringReads.run();
     return unreadable.contains(kind)
         ? Future.failedFuture(new KubernetesFailure(Reason.FORBIDDEN, 403, named))
         : Future.succeededFuture(kept(kind, namespace + "/" + named));

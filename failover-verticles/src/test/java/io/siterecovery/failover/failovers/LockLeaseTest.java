@@ -93,6 +93,29 @@ class LockLeaseTest {
   }
 
   @Test
+  void no_lease_is_written_for_a_lock_that_only_a_stale_view_shows() {
+    ObservedOwnership stale = held.orElseThrow();
+    quorum.delete(ResourceKind.GROUP_OWNERSHIP, "dr-prod", GROUP.ownershipName(), null);
+    assertThat(ownerships.create(GROUP, stale.ownership().release()).succeeded()).isTrue();
+
+    leases.publish(accepted(), held);
+
+    assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isEmpty();
+  }
+
+  @Test
+  void an_instance_that_was_paused_while_it_read_the_lock_reads_it_again_before_it_writes() {
+    quorum.duringReads(() -> now = now.plusSeconds(30));
+    leases.publish(accepted(), held);
+    assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isEmpty();
+
+    quorum.duringReads(() -> {});
+    now = NOW.plusSeconds(100);
+    leases.publish(accepted(), held);
+    assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isPresent();
+  }
+
+  @Test
   void a_lease_on_an_unreachable_site_is_deleted_when_it_recovers() {
     leases.publish(accepted(), held);
     silent.add(SOURCE.name());

@@ -26,6 +26,7 @@ import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import io.siterecovery.sandbox.quickstart.ServiceProcess;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -286,13 +287,14 @@ class PausedInstanceE2E {
       last(WATCHED);
       List<KubernetesApiServer> servers = servers(in);
       List<Integer> before = servers.stream().map(s -> s.history().size()).toList();
+      Instant continued = Instant.now();
       signal("CONT", sleeper);
       last(WATCHED);
       for (int i = 0; i < servers.size(); i++) {
         List<HistoryEntry> history = servers.get(i).history();
         assertThat(history.subList(before.get(i), history.size()))
             .as(servers.get(i).name())
-            .filteredOn(entry -> acts(entry, history))
+            .filteredOn(entry -> acts(entry, history) && !isLateLease(entry, continued))
             .extracting(HistoryEntry::verb, HistoryEntry::resource, HistoryEntry::name)
             .isEmpty();
       }
@@ -319,6 +321,17 @@ class PausedInstanceE2E {
 
   private static List<KubernetesApiServer> servers(FailoverWorld in) {
     return Stream.of("cluster1", "cluster2", "cluster3").map(in.world::apiServer).toList();
+  }
+
+  /**
+   * Whether a write creates the Lease that displays the lock, as decided before the pause. No API
+   * server can refuse such a create if it was already on its way. A Lease that the instance decides
+   * to write after the pause is a fault.
+   */
+  private static boolean isLateLease(HistoryEntry entry, Instant continued) {
+    return entry.verb().equals("create")
+        && entry.name().startsWith("failover-lock-")
+        && Instant.parse(entry.object().at("/spec/renewTime").asText()).isBefore(continued);
   }
 
   /** Whether a write changes more than information for users, such as Events and statuses. */
