@@ -32,6 +32,10 @@
           <!-- Two suites of end-to-end tests, and the integration tests. Each waits for a third of its time. -->
           <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>
+          <!-- Only unit tests use ArchUnit. Its engine logs before the output is redirected. -->
+          <classpathDependencyExcludes>
+            <exclude>com.tngtech.archunit:archunit-junit5-engine</exclude>
+          </classpathDependencyExcludes>
           <includes>
             <include>**/*IT.java</include>
             <include>**/All*E2E.java</include>
