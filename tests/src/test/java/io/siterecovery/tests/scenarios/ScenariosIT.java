@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripted scenarios, on the model, which has no live migration. */
-@Tag("shard-4")
+@Tag("shard-1")
 class ScenariosIT {
 
   @Test
