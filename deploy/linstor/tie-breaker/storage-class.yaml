@@ -13,6 +13,10 @@ parameters:
   linstor.csi.linbit.com/replicasOnDifferent: Aux/site
   # Lets a VM start on any node of either site.
   linstor.csi.linbit.com/allowRemoteVolumeAccess: "true"
+  # Otherwise LINSTOR deletes replicas beyond placementCount every hour, and may choose the standby site's only one.
+  property.linstor.csi.linbit.com/BalanceResourcesEnabled: "false"
+  # Otherwise a replica that is added to a disk from a snapshot can miss data, and still be UpToDate.
+  property.linstor.csi.linbit.com/DrbdOptions/ForceInitialSync: "true"
   # DRBD's defaults suit a LAN. They slow the resync or verify of a busy disk to 250 KiB/s, and drop a link after 0.5 s.
   # Edit: the rates are in KiB/s and apply to each disk, so keep the minimum well below your link's bandwidth.
   property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-min-rate: "20480"

@@ -16,6 +16,10 @@ parameters:
   # Otherwise LINSTOR turns quorum on whenever a VM runs on a node without a replica. Needs LINSTOR 1.31.1 or later.
   # Piraeus' HA controller ignores disks without quorum, so it does not restart the VMs of a lost node.
   property.linstor.csi.linbit.com/DrbdOptions/Resource/quorum: "off"
+  # Otherwise LINSTOR deletes replicas beyond placementCount every hour, and may choose the standby site's only one.
+  property.linstor.csi.linbit.com/BalanceResourcesEnabled: "false"
+  # Otherwise a replica that is added to a disk from a snapshot can miss data, and still be UpToDate.
+  property.linstor.csi.linbit.com/DrbdOptions/ForceInitialSync: "true"
   # DRBD's defaults suit a LAN. They slow the resync or verify of a busy disk to 250 KiB/s, and drop a link after 0.5 s.
   # Edit: the rates are in KiB/s and apply to each disk, so keep the minimum well below your link's bandwidth.
   property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-min-rate: "20480"
